@@ -210,8 +210,8 @@ let modules: [Module] = [
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Events",
-    imports: ["Base", "Codec", "Crypto", "Query", "Titles", "Viewers", "Web", "World"],
-    system: ["Glibc"], tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Codec", "Crypto", "Query", "Ring", "Titles", "Viewers", "Web", "World"],
+    system: ["Glibc"], tests: ["Coordinator", "Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Training",
     imports: ["Base", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],

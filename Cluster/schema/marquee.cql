@@ -162,8 +162,8 @@ CREATE TABLE IF NOT EXISTS my_list (profile_id UUID, video_id TEXT, added_at TIM
 CREATE TABLE IF NOT EXISTS title_marks (profile_id UUID, video_id TEXT, thumb TEXT, unlisted_at TIMESTAMP, hidden_at
   TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
 
--- Player events, for a week. An event that is sent again is the same row. All events of one title, region and device
--- are in one of an hour's 64 shards.
+-- Player events, for a week. An event that is sent again is the same row. A shard from 64 up has one minute (shard %
+-- 64) of some playbacks. A lower one has a whole hour of some titles, regions and devices.
 CREATE TABLE IF NOT EXISTS playback_events (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT,
   video_id TEXT, region TEXT, device TEXT, kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT, edge
   TEXT, PRIMARY KEY ((hour, shard), playback_session_id, sequence)) WITH default_time_to_live = 604800;
@@ -194,9 +194,23 @@ CREATE TABLE IF NOT EXISTS charts (region TEXT PRIMARY KEY, version BIGINT, hour
 CREATE TABLE IF NOT EXISTS chart_versions (scope TEXT, region TEXT, version BIGINT, hour TIMESTAMP, threshold BIGINT,
   PRIMARY KEY ((scope), region)) WITH default_time_to_live = 604800;
 
--- Which partitions of plays or events have grown since they were counted; a row for each writer.
+-- Below feature level 4: the partitions of plays or events that have grown since they were counted.
 CREATE TABLE IF NOT EXISTS recounts (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY
   ((kind, hour), part, writer)) WITH default_time_to_live = 172800;
+
+-- Each number of shards (2 to the power of bits) that playbacks have had, and since which minute. scope is 'all'.
+CREATE TABLE IF NOT EXISTS event_shards (scope TEXT, bits INT, since BIGINT, PRIMARY KEY ((scope), bits, since));
+
+-- Plays and sums of events that wait to be counted. hour and at (in microseconds) say when each was posted.
+CREATE TABLE IF NOT EXISTS count_queues (kind TEXT, queue INT, hour TIMESTAMP, at BIGINT, id BIGINT, message BLOB,
+  PRIMARY KEY ((kind, queue, hour), at, id)) WITH default_time_to_live = 604800;
+
+-- The minute from which each work queue and each shard of events is still to be read.
+CREATE TABLE IF NOT EXISTS count_cursors (name TEXT PRIMARY KEY, minute BIGINT) WITH default_time_to_live = 604800;
+
+-- Partial sums of an hour's events, as a tree. A source is a shard, or a negated node. Its sums may take pages.
+CREATE TABLE IF NOT EXISTS event_sums (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT, sums
+  BLOB, PRIMARY KEY ((hour, node), source, page)) WITH default_time_to_live = 691200;
 
 -- Playbacks by the day of their start, for 120 days. Each has parts. positions has pairs of time and position.
 CREATE TABLE IF NOT EXISTS playbacks (day INT, shard INT, playback_id UUID, part BIGINT, video_id TEXT, country TEXT,

@@ -244,7 +244,7 @@ final class Assembly {
   private lazy var eventsAndFleet: (events: EventService, fleet: FleetService) = {
     weak var edges: FleetService?
     let events = EventService(
-      session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
+      session: session, shelf: shelf, secrets: host.secrets, world: world, cluster: CountingCluster(host),
       titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false }, recorder: playbackLog)
     let fleet = FleetService(
       host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)

@@ -15,6 +15,8 @@ public final class MemoryReplica: DataPath, SerialPath {
   private var tables: [Place: [PartitionKey: Partition]] = [:]
   /// What the next requests fail with.
   public var failure: RequestFailure?
+  /// The levels at which requests find too few replicas.
+  public var unavailable: Set<Consistency> = []
   /// Whether reads of fewer than all replicas meet one that missed every write.
   public var isBehind = false
   public var writes: [WriteRequest] = []
@@ -30,9 +32,13 @@ public final class MemoryReplica: DataPath, SerialPath {
 
   public init() {}
 
+  private func failure(at level: Consistency) -> RequestFailure? {
+    failure ?? (unavailable.contains(level) ? .unavailable(level, required: 2, alive: 1, place: "") : nil)
+  }
+
   public func write(_ request: WriteRequest, completion: @escaping (RequestFailure?) -> Void) {
     writes.append(request)
-    if let failure { return completion(failure) }
+    if let failure = failure(at: request.consistency) { return completion(failure) }
     for mutation in request.mutations {
       if let table = table(mutation.table) {
         do { try mutation.check(table) } catch { preconditionFailure("\(error): \(mutation)") }
@@ -79,7 +85,7 @@ public final class MemoryReplica: DataPath, SerialPath {
 
   public func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void) {
     reads.append(request)
-    if let failure { return completion(.failure(failure)) }
+    if let failure = failure(at: request.consistency) { return completion(.failure(failure)) }
     if isBehind, request.consistency != .all {
       return completion(.success(ReadResponse(partitions: [], hasMore: false)))
     }
@@ -90,7 +96,9 @@ public final class MemoryReplica: DataPath, SerialPath {
     let all = tables[Place(table: command.table, incarnation: command.incarnation)] ?? [:]
     var response = ReadResponse(partitions: [], hasMore: false)
     var left = command.rowLimit
-    for partition in all.values.sorted(by: { PartitionKey.precedes($0.key, $1.key) }) {
+    var candidates = all
+    if case .partition(let key) = command.scope { candidates = all[key].map { [key: $0] } ?? [:] }
+    for partition in candidates.values.sorted(by: { PartitionKey.precedes($0.key, $1.key) }) {
       var after: [UInt8]?
       switch command.scope {
       case .partition(let key): guard key == partition.key else { continue }

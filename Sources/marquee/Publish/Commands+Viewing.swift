@@ -27,7 +27,7 @@ extension Command {
           OptionRule(name: "--hours", value: "N", help: "How many hours to look back, up to 744 (default: 24)."),
           OptionRule(name: "--video-id", value: "ID", help: "Only this title."),
         ],
-        notes: "The totals are stored in marquee.playback_quality, a few seconds after the events.", quality),
+        notes: "The totals are stored in marquee.playback_quality, up to five minutes after the events.", quality),
       .remote(
         ["experiment", "start"], "Starts an A/B test that shows a home page row to some profiles only.",
         positions: ["NAME", "ROW"],

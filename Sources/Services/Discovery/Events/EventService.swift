@@ -17,6 +17,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   let recorder: (any PlaybackRecorder)?
   let popularity: Popularity
   let quality: Quality
+  let counter: EventCounter
+  let plan: ShardPlan
   let shelf: Shelf
   private let session: AvailableSession
   private let world: World
@@ -28,10 +30,9 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
 
   /// - Parameters:
   ///   - secrets: the same on all nodes.
-  ///   - upheavals: as `ServiceHost.upheavals`.
   ///   - experiments: is told of each play too.
   public init(
-    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64,
+    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: CountingCluster,
     titles: any TitleSource, experiments: any PlayCounter, isEdge: @escaping (String) -> Bool,
     recorder: (any PlaybackRecorder)? = nil
   ) {
@@ -42,17 +43,24 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     self.titles = titles
     self.experiments = experiments
     self.isEdge = isEdge
-    popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, upheavals: upheavals)
-    quality = Quality(session: session, world: world, upheavals: upheavals)
+    plan = ShardPlan(cluster: cluster, session: session, clock: world.clock)
+    popularity = Popularity(
+      session: session, shelf: shelf, secrets: secrets, world: world, plan: plan, upheavals: cluster.upheavals)
+    quality = Quality(session: session, strictSession: cluster.session, world: world)
+    counter = EventCounter(quality: quality, plan: plan, cluster: cluster, session: session, world: world)
   }
 
-  public static var tables: [ServiceTable] { Quality.tables + Popularity.tables + Recounts.tables }
+  public static var tables: [ServiceTable] {
+    Quality.tables + Popularity.tables + Recounts.tables
+      + [ShardPlan.table, WorkQueueTable.table, CountCursors.table, PartialSums.table]
+  }
 
   public var jobs: [BackgroundJob] {
     [
       BackgroundJob("recount_plays", every: .seconds(3), isPausable: true, round: popularity.recount(in:)),
-      BackgroundJob("follow_charts", every: .seconds(2)) { _ in try await self.popularity.follow() },
-      BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: quality.recount(in:)),
+      BackgroundJob("follow_charts", every: .seconds(2), round: popularity.follow(in:)),
+      BackgroundJob("size_event_shards", every: .seconds(2), round: plan.update(in:)),
+      BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: counter.count(in:)),
     ]
   }
 
@@ -80,6 +88,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     try await quality.playedTimes(in: Hour(number: hour), each: each)
   }
 
+  public func playbackID(from id: UUID) -> UUID { plan.playbackID(from: id) }
+
   public func saveEvents(of request: WebRequest) async throws {
     var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
@@ -94,7 +104,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     let canHavePlayed = try await recorder?.accepts(request.profile, playing: batch.videoID) ?? true
     // Licensors are paid by the time in these events.
     if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
-    try await quality.keep(batch, region: viewer.region)
+    try await counter.writer.keep(batch, region: viewer.region)
     if canHavePlayed { try record(batch, of: request) }
     if batch.events.contains(where: { $0.kind == .start }) {
       try await count(

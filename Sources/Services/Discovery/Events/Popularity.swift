@@ -11,6 +11,9 @@ import World
 /// Loop-bound.
 final class Popularity {
   private static let chartHours: Int64 = 7 * 24
+  private static let insertPlay = "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES (?, ?, ?, ?)"
+  /// All nodes together read the charts at most about so often.
+  private static let followsPerSecond = 6
 
   var sampleSize = PlaySample.usualSize
   /// By region, and `Chart.world`.
@@ -18,14 +21,25 @@ final class Popularity {
   private var versions: [String: Int64] = [:]
   /// Plays above these are in no sample, and not written.
   private var thresholds: [Recounts.Part: Int64] = [:]
+  private var nextFollow: Instant?
+  private let plan: ShardPlan
+  private let relay: PlayRelay
   private let recounts: Recounts
   private let session: AvailableSession
   private let shelf: Shelf
   private let secrets: SecretRing
   private let world: World
 
-  init(session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64) {
-    (self.session, self.shelf, self.secrets, self.world) = (session, shelf, secrets, world)
+  init(
+    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, plan: ShardPlan,
+    upheavals: @escaping () -> UInt64
+  ) {
+    self.session = session
+    self.shelf = shelf
+    self.secrets = secrets
+    self.world = world
+    self.plan = plan
+    relay = PlayRelay(plan: plan, session: session, world: world)
     recounts = Recounts("plays", session: session, world: world, upheavals: upheavals)
   }
 
@@ -39,20 +53,46 @@ final class Popularity {
       key: secrets.first, Array("play \(play.profile.userID) \(part.hour.number) \(play.videoID)".utf8))
     let digest = mac.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) } & .max
     guard digest <= thresholds[part] ?? .max else { return }
-    let row = SimpleStatement(
-      "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES (?, ?, ?, ?)",
-      [.text(play.viewer.region), part.hour.value, .int(digest), .text(play.videoID)])
-    try await recounts.write([row], to: part)
+    let entry = PlayBundle.Entry(digest: digest, videoID: play.videoID)
+    if plan.isInUse {
+      do throws(QueryFailure) { return try await relay.post(entry, to: part) } catch {
+        // Just after an upgrade, the queues' table may not exist yet.
+        guard error.saysSchemaIsMissing else { throw error }
+      }
+    }
+    try await recounts.write([SimpleStatement(Self.insertPlay, row(entry, in: part))], to: part)
+  }
+
+  private func row(_ play: PlayBundle.Entry, in part: Recounts.Part) -> [CQLValue] {
+    [.text(part.name), part.hour.value, .int(play.digest), .text(play.videoID)]
   }
 
   // MARK: The node whose turn a region is
 
-  func recount(in round: JobRound) async throws { try await recounts.recount(in: round, recount) }
+  func recount(in round: JobRound) async throws {
+    guard plan.isInUse else { return try await recounts.recount(in: round, recount) }
+    try await recounts.drain(in: round, recount)
+    await relay.relay(in: round, sample: candidates) { plays, part in
+      // Without new plays too: an earlier try may have stored them, and failed before it had made the chart.
+      try await session.insert(
+        plays.map { row($0, in: part) }, with: Self.insertPlay, timestampMicroseconds: session.nextTimestamp())
+      try await round.throttle(afterRows: 4 * plays.count + (try await recount(part)))
+    }
+  }
+
+  /// Those of the plays that may be in the sample, each once.
+  private func candidates(among plays: [PlayBundle.Entry], for part: Recounts.Part) -> [PlayBundle.Entry] {
+    let threshold = thresholds[part] ?? .max
+    var seen: Set<Int64> = []
+    let distinct = plays.filter { $0.digest <= threshold && seen.insert($0.digest).inserted }
+    return Array(distinct.sorted { $0.digest < $1.digest }.prefix(sampleSize + 1))
+  }
 
   private func recount(_ part: Recounts.Part) async throws -> Int {
     let (timestamp, key) = (session.nextTimestamp(), [.text(part.name), part.hour.value])
     let (sample, work) = try await sample(of: part)
     guard !RequestContext.hasLackedQuorum else { return work }
+    thresholds[part] = sample.threshold
     let plays = try await world.workers.run { [sample] in sample.plays }
     let counts = SimpleStatement(
       "INSERT INTO marquee.play_counts (region, hour, sampled, plays) VALUES (?, ?, ?, ?)",
@@ -120,14 +160,18 @@ final class Popularity {
   // MARK: Every node
 
   /// Brings the charts that have changed to the shelf.
-  func follow() async throws {
+  func follow(in round: JobRound) async throws {
+    if let nextFollow, nextFollow > world.clock.now { try await round.throttle(for: nextFollow - world.clock.now) }
+    // Between 80 and 100%, so that nodes that have started together drift apart.
+    let pause = Duration.milliseconds(800 + world.entropy.below(200)) * plan.nodeCount / Self.followsPerSecond
+    nextFollow = world.clock.now + pause
     let listed = try await session.execute("SELECT * FROM marquee.chart_versions WHERE scope = 'all'")
     thresholds = thresholds.filter { $0.key.hour >= now - 1 }
     var (regions, newest): ([String: DecayedPlays], [String: Int64]) = ([:], [:])
     for row in listed {
       let region: String = try row.required("region")
       let part = Recounts.Part(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), name: region)
-      thresholds[part] = try row.optional("threshold")
+      thresholds[part] = min(thresholds[part] ?? .max, try row.optional("threshold") ?? .max)
       (regions[region], newest[region]) = (decayed[region], versions[region])
       guard try row.optional("version") ?? .min > versions[region] ?? .min,
         let chart = try await session.execute("SELECT * FROM marquee.charts WHERE region = ?", [.text(region)]).first

@@ -1,55 +1,18 @@
 // How well titles play: events as they have come, and their sums by hour, title, region, device and edge.
 
 import Base
-import Codec
 import Query
+import Ring
 import Titles
 import Web
 import World
-
-/// Sums of events.
-public struct QualitySums {
-  /// As `playback_quality` and the API call them.
-  public enum Figure: String, CaseIterable, Sendable {
-    case starts
-    case startup = "startup_ms"
-    case played = "played_ms"
-    case kilobits, rebuffers
-    case rebuffered = "rebuffer_ms"
-    case switches, errors, stops
-  }
-
-  private var sums: [Figure: Int64] = [:]
-
-  public subscript(figure: Figure) -> Int64 {
-    get { sums[figure] ?? 0 }
-    set { sums[figure] = newValue }
-  }
-
-  fileprivate mutating func add(event row: ResultRow) throws(QueryFailure) {
-    let duration: Int64 = try row.optional("duration_ms") ?? 0
-    let kind = PlaybackEvent.Kind(rawValue: try row.optional("kind") ?? "")
-    switch kind {
-    case .start: (self[.starts], self[.startup]) = (self[.starts] + 1, self[.startup] &+ duration)
-    case .rebuffer: (self[.rebuffers], self[.rebuffered]) = (self[.rebuffers] + 1, self[.rebuffered] &+ duration)
-    case .switch: self[.switches] += 1
-    case .error: self[.errors] += 1
-    case .heartbeat, .stop:
-      self[.played] &+= duration
-      self[.kilobits] &+= duration &* (try row.optional("bitrate") ?? 0) / 1000
-      if kind == .stop { self[.stops] += 1 }
-    case nil: break
-    }
-  }
-}
 
 /// Loop-bound.
 final class Quality {
   /// What sums are kept by, besides the hour.
   static let groups = ["video_id", "region", "device"]
-  private static let shards: UInt64 = 64
   /// A day less than events are kept, so that no hour is counted again after some of its events have expired.
-  private static let backlogHours: Int64 = 6 * 24
+  static let backlogHours: Int64 = 6 * 24
   private static let pageRows = 200
   private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
   private static let insertEdgeSums = insert(
@@ -73,66 +36,112 @@ final class Quality {
     return "INSERT INTO \(table) (\(columns.joined(separator: ", "))) VALUES (\(markers))"
   }
 
-  private let recounts: Recounts
-  private let session: AvailableSession
+  let session: AvailableSession
+  private let strictSession: Session
   private let world: World
 
-  init(session: AvailableSession, world: World, upheavals: @escaping () -> UInt64) {
-    (self.session, self.world) = (session, world)
-    recounts = Recounts("events", backlogHours: Self.backlogHours, session: session, world: world, upheavals: upheavals)
+  /// - Parameter strictSession: for reads at a given consistency level.
+  init(session: AvailableSession, strictSession: Session, world: World) {
+    self.session = session
+    self.strictSession = strictSession
+    self.world = world
   }
 
-  func keep(_ batch: EventBatch, region: String) async throws {
-    let shard = Int(XXH3.hash(Array((batch.videoID + region + batch.device).utf8)) % Self.shards)
-    let hours = Dictionary(grouping: batch.events) { Hour(atMilliseconds: $0.atMilliseconds) }
-    for (hour, events) in hours.sorted(by: { $0.key < $1.key }) {
-      let rows = events.map { event in
-        SimpleStatement(
-          batch.edge == nil ? Self.insertEvent : Self.insertEdgeEvent,
-          [
-            hour.value, .int(shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID), .text(region),
-            .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
-            .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
-          ] + (batch.edge.map { [.text($0)] } ?? []))
-      }
-      try await recounts.write(rows, to: Recounts.Part(hour: hour, name: "\(shard)"))
-    }
+  func insert(_ event: PlaybackEvent, of batch: EventBatch, region: String, into partition: EventPartition)
+    -> SimpleStatement
+  {
+    SimpleStatement(
+      batch.edge == nil ? Self.insertEvent : Self.insertEdgeEvent,
+      [
+        partition.hour.value, .int(partition.shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID),
+        .text(region), .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
+        .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
+      ] + (batch.edge.map { [.text($0)] } ?? []))
   }
 
-  func recount(in round: JobRound) async throws { try await recounts.recount(in: round, recount) }
-
-  private func recount(_ part: Recounts.Part) async throws -> Int {
-    let timestamp = session.nextTimestamp()
-    let shard = CQLValue.int(Int(part.name) ?? 0)
-    var sums: [[String]: QualitySums] = [:]
-    var edgeSums: [[String]: QualitySums] = [:]
-    var work = 0
-    try await session.scan(
+  /// - Parameter consistency: nil for a local quorum, or else one replica.
+  func sumEvents(in partition: EventPartition, at consistency: Consistency?) async throws -> EventSums {
+    let text =
       "SELECT video_id, region, device, edge, kind, duration_ms, bitrate FROM marquee.playback_events"
-        + " WHERE hour = ? AND shard = ?", [part.hour.value, shard], pageRows: Self.pageRows, spawner: world.spawner
-    ) { rows in
+      + " WHERE hour = ? AND shard = ?"
+    let key = [partition.hour.value, .int(partition.shard)]
+    var sums = EventSums()
+    func add(_ rows: Rows) throws {
       for row in rows {
-        let group: [String] = try Self.groups.map { try row.optional($0) ?? "" }
-        try sums[group, default: QualitySums()].add(event: row)
+        let videoID: String = try row.optional("video_id") ?? ""
+        let audience = try EventSums.Group.audience(
+          videoID: videoID, region: row.optional("region") ?? "", device: row.optional("device") ?? "")
+        try sums.groups[audience, default: QualitySums()].add(event: row)
         guard let edge: String = try row.optional("edge") else { continue }
-        try edgeSums[[group[0], edge], default: QualitySums()].add(event: row)
+        let shard = min(partition.shard, EventPartition.hourShards)
+        try sums.groups[.edge(videoID: videoID, edge: edge, shard: shard), default: QualitySums()].add(event: row)
       }
-      work += rows.count
-      return true
+      sums.events += Int64(rows.count)
     }
-    guard !RequestContext.hasLackedQuorum else { return work }
-    func statements(_ text: String, _ all: [[String]: QualitySums], lastKeys: [CQLValue]) -> [SimpleStatement] {
-      all.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { group, sums in
-        let figures: [CQLValue] = QualitySums.Figure.allCases.map { .int(sums[$0]) }
-        return SimpleStatement(text, [part.hour.value] + group.map { .text($0) } + lastKeys + figures)
+    guard let consistency else {
+      try await session.scan(text, key, pageRows: Self.pageRows, spawner: world.spawner) { rows in
+        try add(rows)
+        return true
+      }
+      return sums
+    }
+    var options = SessionOptions(consistency: consistency, pageSize: Self.pageRows)
+    repeat {
+      let rows = try await strictSession.execute(text, key, options: options)
+      try add(rows)
+      options.pagingState = rows.pagingState
+    } while options.pagingState != nil
+    return sums
+  }
+
+  /// The stored sums of an hour.
+  func totals(of hour: Hour) async throws -> [EventSums.Group: QualitySums] {
+    var totals: [EventSums.Group: QualitySums] = [:]
+    func read(_ table: String, group: (ResultRow) throws -> EventSums.Group) async throws {
+      try await session.scan(
+        "SELECT * FROM \(table) WHERE hour = ?", [hour.value], pageRows: Self.pageRows, spawner: world.spawner
+      ) { rows in
+        for row in rows {
+          var sums = QualitySums()
+          for figure in QualitySums.Figure.allCases { sums[figure] = try row.optional(figure.rawValue) ?? 0 }
+          totals[try group(row)] = sums
+        }
+        return true
       }
     }
-    let all =
-      statements(Self.insertSums, sums, lastKeys: []) + statements(Self.insertEdgeSums, edgeSums, lastKeys: [shard])
-    for start in stride(from: 0, to: all.count, by: 32) {
-      _ = try await session.execute(Array(all[start...].prefix(32)), timestampMicroseconds: timestamp)
+    try await read("marquee.playback_quality") {
+      try .audience(videoID: $0.required("video_id"), region: $0.required("region"), device: $0.required("device"))
     }
-    return work + 4 * all.count
+    try await read("marquee.playback_quality_by_edge") {
+      try .edge(videoID: $0.required("video_id"), edge: $0.required("edge"), shard: $0.required("shard"))
+    }
+    return totals
+  }
+
+  /// Writes the sums that are larger than the stored ones.
+  /// - Parameter timestamp: in microseconds; nil for now.
+  /// - Returns: its work, in rows read.
+  func saveTotals(
+    _ sums: EventSums, of hour: Hour, over stored: [EventSums.Group: QualitySums], at timestamp: Int64? = nil
+  ) async throws -> Int {
+    var audienceRows: [[CQLValue]] = []
+    var edgeRows: [[CQLValue]] = []
+    for (group, counted) in sums.sorted {
+      var total = stored[group] ?? QualitySums()
+      total.raise(to: counted)
+      guard total != stored[group] else { continue }
+      let figures: [CQLValue] = QualitySums.Figure.allCases.map { .int(total[$0]) }
+      switch group {
+      case .audience(let videoID, let region, let device):
+        audienceRows.append([hour.value, .text(videoID), .text(region), .text(device)] + figures)
+      case .edge(let videoID, let edge, let shard):
+        edgeRows.append([hour.value, .text(videoID), .text(edge), .int(shard)] + figures)
+      }
+    }
+    let timestamp = timestamp ?? session.nextTimestamp()
+    try await session.insert(audienceRows, with: Self.insertSums, timestampMicroseconds: timestamp)
+    try await session.insert(edgeRows, with: Self.insertEdgeSums, timestampMicroseconds: timestamp)
+    return 4 * (audienceRows.count + edgeRows.count)
   }
 
   func playedTimes(in hour: Hour, each: (PlayedTime) -> Void) async throws {
@@ -180,8 +189,8 @@ extension Quality {
     ServiceTable(
       "marquee.playback_events",
       """
-      Player events, for a week. An event that is sent again is the same row. All events of one title, region and
-      device are in one of an hour's 64 shards.
+      Player events, for a week. An event that is sent again is the same row. A shard from 64 up has one minute
+      (shard % 64) of some playbacks. A lower one has a whole hour of some titles, regions and devices.
       """,
       """
       (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT, video_id TEXT, region TEXT, device TEXT,

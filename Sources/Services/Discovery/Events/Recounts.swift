@@ -1,34 +1,12 @@
-// Counting once, without a counter and without a quorum. What is counted stands in rows whose key is the thing itself,
-// so that it is one row however often and wherever it comes; and a sum is never added to, only made anew from its rows.
+// The marks that nodes below feature level 4 share. A writer marks a partition before it writes. The partition's owner
+// counts it again and again while marks come, once more when they have stopped, and only then removes them.
 //
-// Who writes such a row first marks its partition. The node whose turn that partition is counts it again and again
-// while marks come, once more when they have stopped, and only then removes them. If it dies, the next one finds the
-// marks.
+// Every node reads all marks, so this does not scale. From level 4 on, one node drains what is left.
 
 import Base
 import Query
-import Titles
 import Web
 import World
-
-/// An hour by Greenwich.
-struct Hour: Hashable, Comparable, Sendable {
-  static let milliseconds: Int64 = 3_600_000
-  /// Nothing is counted for an hour that is longer ago.
-  static let maxLate = EventBatch.maxAgeHours
-
-  /// Since 1970.
-  var number: Int64
-
-  init(number: Int64) { self.number = number }
-  init(atMilliseconds time: Int64) { number = time / Self.milliseconds }
-
-  static func < (a: Hour, b: Hour) -> Bool { a.number < b.number }
-  static func - (hour: Hour, hours: Int64) -> Hour { Hour(number: hour.number - hours) }
-
-  /// Its beginning.
-  var value: CQLValue { .timestamp(number * Self.milliseconds) }
-}
 
 /// The marks of one table. Loop-bound.
 final class Recounts {
@@ -42,11 +20,10 @@ final class Recounts {
   typealias Count = (Part) async throws -> Int
 
   /// A mark is good for the writes that begin within so long.
-  private static let markSpan = Duration.seconds(15)
+  static let markSpan = Duration.seconds(15)
   /// By then these have ended.
-  private static let quiet = Duration.seconds(40)
-  /// About ten times what a row takes.
-  private static let pauseMicrosecondsPerRow = 150
+  static let quiet = Duration.seconds(40)
+  private static let drainInterval = Duration.seconds(60)
 
   private let kind: String
   private let backlogHours: Int64?
@@ -60,6 +37,7 @@ final class Recounts {
   /// The parts that are this node's to count: their marks' times by writer, and since when they are so.
   private var open: [Part: (marks: [Int64: Int64], since: Instant)] = [:]
   private var rounds: Int64 = 0
+  private var lastDrain: Instant?
 
   /// - Parameter backlogHours: how far back it looks for what was left uncounted during a pause or an outage.
   /// - Parameter upheavals: changes whenever rows that this node has written have reached their replicas late.
@@ -102,30 +80,60 @@ final class Recounts {
 
   /// Looks at this hour, the last, those with open parts, and one of the older ones in turn.
   func recount(in round: JobRound, _ count: Count) async throws {
-    let now = Hour(atMilliseconds: world.clock.wallMilliseconds)
+    try await markAgainAfterHints()
+    try await recount(nextHours(), owns: round.owns, count, round)
+  }
+
+  /// On one node, counts the parts that are still marked: all hours at first, and then a few each minute.
+  func drain(in round: JobRound, _ count: Count) async throws {
+    try await markAgainAfterHints()
+    guard round.owns("recounts") else {
+      lastDrain = nil
+      open = [:]
+      return
+    }
+    if let lastDrain, open.isEmpty, world.clock.now - lastDrain < Self.drainInterval { return }
+    let all = (0...(backlogHours ?? Hour.maxLate)).map { now - $0 }
+    try await recount(lastDrain == nil ? Set(all) : nextHours(), owns: { _ in true }, count, round)
+    if !RequestContext.hasLackedQuorum { lastDrain = world.clock.now }
+  }
+
+  private var now: Hour { Hour(atMilliseconds: world.clock.wallMilliseconds) }
+
+  private func markAgainAfterHints() async throws {
     // As long as hints wait.
     marked = marked.filter { $0.key.hour >= now - 3 }
     if case let handedOver = upheavals(), handedOver != knownHandedOver {
       try await mark(marked.keys.sorted { ($0.hour, $0.name) < ($1.hour, $1.name) })
       knownHandedOver = handedOver
     }
+  }
+
+  private func nextHours() -> Set<Hour> {
     rounds += 1
     var hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
     if let backlogHours { hours.insert(now - rounds % backlogHours) }
+    return hours
+  }
+
+  private func recount(_ hours: Set<Hour>, owns: (String) -> Bool, _ count: Count, _ round: JobRound) async throws {
     for hour in hours.sorted() {
-      await round.each(try await openParts(of: hour, round)) { try await recount($0, count, round) }
+      await round.each(try await openParts(of: hour, owns: owns)) { try await recount($0, count, round) }
     }
   }
 
-  private func openParts(of hour: Hour, _ round: JobRound) async throws -> [Part] {
-    let rows = try await session.execute(
-      "SELECT part, writer, at FROM marquee.recounts WHERE kind = ? AND hour = ? LIMIT 20000",
-      [.text(kind), hour.value])
+  private func openParts(of hour: Hour, owns: (String) -> Bool) async throws -> [Part] {
     var marks: [String: [Int64: Int64]] = [:]
-    for row in rows {
-      marks[try row.required("part"), default: [:]][try row.required("writer")] = try row.optional("at")
+    try await session.scan(
+      "SELECT part, writer, at FROM marquee.recounts WHERE kind = ? AND hour = ?", [.text(kind), hour.value],
+      pageRows: 5000, spawner: world.spawner
+    ) { rows in
+      for row in rows {
+        marks[try row.required("part"), default: [:]][try row.required("writer")] = try row.optional("at")
+      }
+      return true
     }
-    marks = marks.filter { round.owns($0.key) }
+    marks = marks.filter { owns($0.key) }
     open = open.filter { $0.key.hour != hour || $0.value.marks == marks[$0.key.name] }
     return marks.sorted { $0.key < $1.key }.map { name, marks in
       let part = Part(hour: hour, name: name)
@@ -144,7 +152,14 @@ final class Recounts {
         "DELETE FROM marquee.recounts USING TIMESTAMP ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
       _ = try await session.execute(marks.sorted(by: <).map { SimpleStatement(text, [.int($1)] + key(part, $0)) })
     }
-    try await round.throttle(for: .microseconds(rows * Self.pauseMicrosecondsPerRow))
+    try await round.throttle(afterRows: rows)
+  }
+}
+
+extension JobRound {
+  /// Pauses for about ten times as long as the rows took.
+  func throttle(afterRows rows: Int) async throws {
+    if rows > 0 { try await throttle(for: .microseconds(rows * 150)) }
   }
 }
 
@@ -152,7 +167,7 @@ extension Recounts {
   static let tables = [
     ServiceTable(
       "marquee.recounts",
-      "Which partitions of plays or events have grown since they were counted; a row for each writer.",
+      "Below feature level 4: the partitions of plays or events that have grown since they were counted.",
       """
       (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY ((kind, hour), part, writer)) WITH
       default_time_to_live = 172800

@@ -41,12 +41,10 @@ struct MonthCounter {
 
   private func addPlayback(on days: Range<Int64>, to tally: inout Tally) async throws {
     var hasPlaybacks = false
-    for day in days {
-      try await PlaybackTable.scan(day: day, session, world.spawner) { playback in
-        hasPlaybacks = true
-        let figures = playback.figures
-        for key in keys(playback.videoID, playback.country, day) { tally.add(figures, to: key) }
-      }
+    try await PlaybackTable.scan(days: days, session, world.spawner) { playback in
+      hasPlaybacks = true
+      let figures = playback.figures
+      for key in keys(playback.videoID, playback.country, playback.day) { tally.add(figures, to: key) }
     }
     for hour in days.lowerBound * 24..<days.upperBound * 24 {
       try await events.playedTimes(inHour: hour) { time in

@@ -4,6 +4,7 @@
 import Base
 import Codec
 import Query
+import Titles
 import Web
 import World
 
@@ -41,7 +42,8 @@ struct PlaybackRecord {
 }
 
 enum PlaybackTable {
-  private static let shards = 16
+  /// For playbacks whose ID states no `PlaybackShard`. The others' shards follow.
+  private static let fixedShards = 16
 
   static let table = ServiceTable(
     "marquee.playbacks",
@@ -54,7 +56,9 @@ enum PlaybackTable {
 
   /// - Parameter part: a random number.
   static func insert(_ record: PlaybackRecord, part: UInt64) -> SimpleStatement {
-    let shard = Int(XXH3.hash(Array("\(record.id)".utf8)) % UInt64(shards))
+    let shard =
+      PlaybackShard(playbackID: record.id).map { fixedShards + $0.number }
+      ?? Int(XXH3.hash(Array("\(record.id)".utf8)) % UInt64(fixedShards))
     let positions = record.track.points.flatMap { [CQLValue.bigint($0.time), .bigint($0.position)] }
     return SimpleStatement(
       "INSERT INTO marquee.playbacks (day, shard, playback_id, part, video_id, country, started_at, is_timed,"
@@ -67,10 +71,18 @@ enum PlaybackTable {
   }
 
   /// Passes on each playback once, with its parts merged.
-  static func scan(day: Int64, _ session: AvailableSession, _ spawner: Spawner, each: (PlaybackRecord) -> Void)
+  static func scan(days: Range<Int64>, _ session: AvailableSession, _ spawner: Spawner, each: (PlaybackRecord) -> Void)
     async throws
   {
-    for shard in 0..<shards {
+    var partitions: [(day: Int64, shard: Int)] = []
+    try await session.scan("SELECT DISTINCT day, shard FROM marquee.playbacks", pageRows: 200, spawner: spawner) {
+      rows in
+      for row in rows where days.contains(try row.required("day") as Int64) {
+        partitions.append((try row.required("day"), try row.required("shard")))
+      }
+      return true
+    }
+    for (day, shard) in partitions {
       var current: PlaybackRecord?
       try await session.scan(
         "SELECT * FROM marquee.playbacks WHERE day = ? AND shard = ?", [.int(day), .int(shard)], pageRows: 200,

@@ -25,6 +25,9 @@ public protocol PlayCounter: AnyObject {
 
 /// Takes the events that come with a player's heartbeat.
 public protocol PlayerEventSink: AnyObject {
+  /// The ID for a new playback, which says where its events are stored (`PlaybackShard`).
+  /// - Parameter id: a new version 1 UUID.
+  func playbackID(from id: UUID) -> UUID
   /// - Throws: 400 if they are malformed.
   func saveEvents(of request: WebRequest) async throws
 }

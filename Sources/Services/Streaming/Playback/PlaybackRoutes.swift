@@ -56,8 +56,9 @@ extension PlaybackService: Service {
       ) { request in
         let client = PlaybackClient(profile: try request.profile, reached: request.arrival, address: request.host)
         let stream = try StreamRequest(request: request.json)
+        let id = self.events.playbackID(from: request.ids.time)
         let manifest = try await self.manifest(
-          stream.manifest, request.ids.time, for: client, of: request.account, keepAlive: stream.keepAlive)
+          stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive)
         if stream.keepAlive == .media { self.recordGrant(of: manifest, to: client) }
         return WebResponse(manifest)
       },

@@ -26,10 +26,13 @@ import World
 
   /// A node that knows nothing but the store.
   @discardableResult
-  private func node(counts: Bool = true) -> EventService {
+  private func node(counts: Bool = true, level: FeatureLevel = .newest) -> EventService {
+    let cluster = CountingCluster(
+      session: Session(runner: EngineRunner(engine: company.bed.engine), principal: .service("test")),
+      level: { level }, nodes: { ["dc1"] }, isClockRight: { true }, upheavals: { 0 })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      upheavals: { 0 }, titles: company, experiments: PlayLog(), isEdge: { _ in false })
+      cluster: cluster, titles: company, experiments: PlayLog(), isEdge: { _ in false })
     company.serve(service, owns: counts)
     return service
   }
@@ -58,24 +61,26 @@ import World
     company.shelf.charts[region]?.top.map { "\($0.videoID) \($0.plays)" } ?? []
   }
 
-  @Test func anEventIsCountedOnceWhoeverTakesAndCountsIt() throws {
+  @Test(arguments: [FeatureLevel.three, .four])
+  func anEventIsCountedOnceWhoeverTakesAndCountsIt(level: FeatureLevel) throws {
     let events = [
       event(0, "start", #","duration_ms":800"#), event(1, "heartbeat", #","duration_ms":60000,"bitrate":3000"#),
       event(2, "rebuffer", #","duration_ms":500"#), event(3, "switch"), event(4, "error", #","error":"x""#),
       event(5, "stop", #","duration_ms":1000,"bitrate":1000"#),
     ]
-    let first = node()
+    let first = node(level: level)
     try tell(Array(events[..<3]))
     company.pass(seconds: 11)
     try tell(Array(events[1...]))
     company.stop(first)
-    node()
+    node(level: level)
     company.pass(seconds: 70)
     #expect(
       try company.operate(.get, "/quality?by=device&hours=1").json?["sums"]?.text
         == #"[{"name":"other","starts":1,"startup_ms":800,"played_ms":61000,"kilobits":181000,"rebuffers":1,"#
         + #""rebuffer_ms":500,"switches":1,"errors":1,"stops":1}]"#)
     #expect(company.bed.rows("SELECT * FROM marquee.recounts").isEmpty)
+    #expect(company.bed.rows("SELECT * FROM marquee.count_queues").isEmpty)
   }
 
   @Test func whatComesHoursLateCountsInItsHour() throws {
@@ -105,8 +110,9 @@ import World
     #expect(statuses == Array(repeating: 204, count: 10) + [429])
   }
 
-  @Test func chartsCountAccountsByCountryAndForget() throws {
-    node()
+  @Test(arguments: [FeatureLevel.three, .four])
+  func chartsCountAccountsByCountryAndForget(level: FeatureLevel) throws {
+    node(level: level)
     for _ in 0..<3 { try play("a", by: 1...4) }
     try play("b", by: 5...10, in: "DE")
     company.pass(seconds: 8)

@@ -27,6 +27,7 @@ extension StreamSlots {
 }
 
 final class NoEvents: PlayerEventSink {
+  func playbackID(from id: UUID) -> UUID { id }
   func saveEvents(of request: WebRequest) async throws { throw Problem.notFound() }
 }
 

@@ -1,0 +1,25 @@
+// What the counting of events and plays needs to know of the cluster.
+
+import Base
+import Query
+import Web
+
+/// Loop-bound.
+public struct CountingCluster {
+  /// For reads that need more than a local quorum.
+  let session: Session
+  let level: () -> FeatureLevel
+  /// Each node's datacenter.
+  let nodes: () -> [String]
+  let isClockRight: () -> Bool
+  /// As `ServiceHost.upheavals`.
+  let upheavals: () -> UInt64
+}
+
+extension CountingCluster {
+  public init(_ host: any ServiceHost) {
+    self.init(
+      session: host.session, level: { host.featureLevel }, nodes: { host.members.map(\.datacenter) },
+      isClockRight: { host.isInStep(from: .four) }, upheavals: { host.upheavals })
+  }
+}

@@ -1,0 +1,94 @@
+// Stores events so that they will be counted. Those that arrive on time need nothing more, since each minute of each
+// shard is swept once it has closed. For any other, the partition is marked before the event is acknowledged.
+
+import Base
+import Query
+import Titles
+import World
+
+/// Loop-bound.
+final class EventWriter {
+  /// After the end of a minute, its events are on time for so long. Players send theirs about every minute.
+  static let onTimeMilliseconds: Int64 = 90_000
+  /// A small cluster marks the first batches of each minute too, so that a few events show within seconds.
+  private static let maxEagerBatches = 30
+
+  private let quality: Quality
+  private let plan: ShardPlan
+  private let queues: WorkQueues<SumTask>
+  private let recounts: Recounts
+  private let session: AvailableSession
+  private let clock: any Clock
+  /// The partitions that this node has marked since `markedSince`.
+  private var marked: Set<EventPartition> = []
+  private var markedSince: Instant
+  private var batches = (minute: Int64(0), count: 0, countBefore: 0)
+
+  init(
+    quality: Quality, plan: ShardPlan, queues: WorkQueues<SumTask>, recounts: Recounts, session: AvailableSession,
+    clock: any Clock
+  ) {
+    self.quality = quality
+    self.plan = plan
+    self.queues = queues
+    self.recounts = recounts
+    self.session = session
+    self.clock = clock
+    markedSince = clock.now
+  }
+
+  func keep(_ batch: EventBatch, region: String) async throws {
+    guard !batch.events.isEmpty else { return }
+    let places = batch.events.map { EventPartition($0, of: batch, region: region) }
+    let rows = zip(batch.events, places).map { quality.insert($0, of: batch, region: region, into: $1) }
+    let partitions = places.count == 1 ? places : Set(places).sorted()
+    let shard = PlaybackShard(playbackID: batch.sessionID)
+    guard plan.isInUse || shard != nil else { return try await keepForRecounts(rows, places, partitions) }
+
+    let isEager = countBatch() <= Self.maxEagerBatches && plan.queueCount == 1
+    let early = partitions.filter { isEager || !willBeSwept($0, of: shard) }
+    do throws(QueryFailure) { try await markAhead(early) } catch {
+      // Just after an upgrade, the queues' table may not exist yet.
+      guard error.saysSchemaIsMissing, plan.isInUse else { throw error }
+      return try await keepForRecounts(rows, places, partitions)
+    }
+    _ = try await session.execute(rows)
+    let isUnsure = RequestContext.hasLackedQuorum
+    let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0, of: shard)) }
+    try await queues.post(missed.map { SumTask.count($0, needsAllReplicas: isUnsure) })
+  }
+
+  private func willBeSwept(_ partition: EventPartition, of shard: PlaybackShard?) -> Bool {
+    guard let shard, let minute = partition.minute, plan.isSwept(bits: shard.bits, minute: minute) else { return false }
+    return clock.wallMilliseconds < (minute + 1) * 60_000 + Self.onTimeMilliseconds
+  }
+
+  /// - Returns: the batches of this minute, or of the last if those were more.
+  private func countBatch() -> Int {
+    let minute = clock.wallMilliseconds / 60_000
+    if minute != batches.minute { batches = (minute, 0, minute == batches.minute + 1 ? batches.count : 0) }
+    batches.count += 1
+    return max(batches.count, batches.countBefore)
+  }
+
+  private func markAhead(_ partitions: [EventPartition]) async throws(QueryFailure) {
+    guard !partitions.isEmpty else { return }
+    if clock.now - markedSince > Recounts.markSpan {
+      marked = []
+      markedSince = clock.now
+    }
+    let since = markedSince
+    let unmarked = partitions.filter { !marked.contains($0) }
+    try await queues.post(unmarked.map { SumTask.count($0, needsAllReplicas: false) })
+    if since == markedSince { marked.formUnion(unmarked) }
+  }
+
+  private func keepForRecounts(_ rows: [SimpleStatement], _ places: [EventPartition], _ partitions: [EventPartition])
+    async throws
+  {
+    for partition in partitions {
+      let own = zip(rows, places).filter { $1 == partition }.map(\.0)
+      try await recounts.write(own, to: Recounts.Part(hour: partition.hour, name: "\(partition.shard)"))
+    }
+  }
+}

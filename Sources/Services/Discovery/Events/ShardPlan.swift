@@ -1,0 +1,91 @@
+// How many shards and work queues the cluster uses. One node records each size that the cluster grows to. The list only
+// grows, so a node with an old copy does no harm, and nodes read it only when they have a reason to.
+
+import Base
+import Query
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+final class ShardPlan {
+  /// From `since` on, every minute of these shards is summed without a mark.
+  struct Size: Equatable {
+    var bits: Int
+    /// Minutes since 1970.
+    var since: Int64
+    var until = Int64.max
+  }
+
+  static let table = ServiceTable(
+    "marquee.event_shards",
+    "Each number of shards (2 to the power of bits) that playbacks have had, and since which minute. scope is 'all'.",
+    "(scope TEXT, bits INT, since BIGINT, PRIMARY KEY ((scope), bits, since))")
+
+  private static let shardsPerNode = 2
+  private static let shardsPerQueue = 8
+  /// A playback may keep its size for a day.
+  private static let overlapMinutes: Int64 = 2 * 24 * 60
+  /// The first events may be a little older than the size.
+  private static let backdatedMinutes: Int64 = 3
+  private static let maxAge = Duration.seconds(3600)
+
+  /// The smallest first.
+  private(set) var sizes: [Size] = []
+  private lazy var nodes = cluster.nodes()
+  private var lastRead: (nodes: Int, at: Instant)?
+  private let cluster: CountingCluster
+  private let session: AvailableSession
+  private let clock: any Clock
+
+  init(cluster: CountingCluster, session: AvailableSession, clock: any Clock) {
+    self.cluster = cluster
+    self.session = session
+    self.clock = clock
+  }
+
+  /// Below level 4, some nodes may know only the partitions of a whole hour and `Recounts`.
+  var isInUse: Bool { cluster.level() >= .four }
+  var nodeCount: Int { nodes.count }
+  var hasSeveralDatacenters: Bool { nodes.contains { $0 != nodes.first } }
+  var queueCount: Int { max(1, (1 << (sizes.last?.bits ?? 0)) / Self.shardsPerQueue) }
+
+  private var neededBits: Int {
+    (1..<PlaybackShard.maxBits).first { (1 << $0) >= Self.shardsPerNode * nodes.count } ?? PlaybackShard.maxBits
+  }
+
+  private var isTooSmall: Bool { (sizes.last?.bits ?? 0) < neededBits }
+
+  func playbackID(from id: UUID) -> UUID {
+    isInUse ? PlaybackShard.playbackID(from: id, bits: sizes.last?.bits ?? neededBits) : id
+  }
+
+  func isSwept(bits: Int, minute: Int64) -> Bool {
+    sizes.contains { $0.bits == bits && $0.since <= minute && minute < $0.until }
+  }
+
+  func update(in round: JobRound) async throws {
+    nodes = cluster.nodes()
+    guard isInUse else { return }
+    if let lastRead, !isTooSmall, lastRead.nodes == nodes.count, clock.now - lastRead.at < Self.maxAge { return }
+    try await read()
+    guard isTooSmall, round.owns("event_shards"), !RequestContext.hasLackedQuorum else { return }
+    _ = try await session.execute(
+      "INSERT INTO marquee.event_shards (scope, bits, since) VALUES ('all', ?, ?)",
+      [.int(neededBits), .int(clock.wallMilliseconds / 60_000 - Self.backdatedMinutes)])
+    try await read()
+  }
+
+  private func read() async throws {
+    var found: [Size] = []
+    for row in try await session.execute("SELECT bits, since FROM marquee.event_shards WHERE scope = 'all'") {
+      let size = try Size(bits: row.required("bits"), since: row.required("since"))
+      // If two nodes have recorded a size, the earlier one counts.
+      guard (1...PlaybackShard.maxBits).contains(size.bits), size.bits != found.last?.bits else { continue }
+      if !found.isEmpty { found[found.count - 1].until = size.since + Self.overlapMinutes }
+      found.append(size)
+    }
+    if found.count >= sizes.count { sizes = found }
+    if !RequestContext.hasLackedQuorum { lastRead = (nodes.count, clock.now) }
+  }
+}

@@ -1,0 +1,64 @@
+// Carries sums from a partition of events up to the hour's totals. Each step replaces one source of the next node and
+// then tells that node's queue, so a step may be repeated, or taken by two nodes at once.
+
+import Query
+import Ring
+import Web
+import World
+
+/// Loop-bound.
+final class SumTree {
+  /// An empty source of the root. It says that the tree includes what was counted below level 4.
+  private static let adoptedSource = -1
+
+  var partialSums: PartialSums
+  private let quality: Quality
+  private let queues: WorkQueues<SumTask>
+
+  init(quality: Quality, queues: WorkQueues<SumTask>, partialSums: PartialSums) {
+    self.quality = quality
+    self.queues = queues
+    self.partialSums = partialSums
+  }
+
+  /// Reads a partition, and passes its sums on if it has more events than `known`.
+  /// - Parameter consistency: nil for a local quorum.
+  /// - Returns: its number of events.
+  func count(_ partition: EventPartition, at consistency: Consistency?, known: Int64 = 0) async throws -> Int64 {
+    let sums = try await quality.sumEvents(in: partition, at: consistency)
+    if sums.events > known { try await pass(sums, as: partition.shard, to: partition.parent) }
+    return sums.events
+  }
+
+  /// Adds a node's sources up, and passes the result to its parent or, from the root, to the hour's totals.
+  /// - Returns: nil if it must be tried again.
+  func merge(_ node: SumNode) async throws -> PartialSums.Total? {
+    guard var total = try await partialSums.total(of: node), !RequestContext.hasLackedQuorum else { return nil }
+    if let parent = node.parent {
+      try await pass(total.sums, as: node.source, to: parent)
+      return total
+    }
+    let stored = try await quality.totals(of: node.hour)
+    if total.events[Self.adoptedSource] == nil {
+      if !stored.isEmpty { try await countHourShards(of: node) }
+      guard let whole = try await partialSums.total(of: node), !RequestContext.hasLackedQuorum else { return nil }
+      try await partialSums.save(EventSums(), as: Self.adoptedSource, of: node)
+      total = whole
+    }
+    total.work += stored.count
+    total.work += try await quality.saveTotals(total.sums, of: node.hour, over: stored)
+    return total
+  }
+
+  private func pass(_ sums: EventSums, as source: Int, to node: SumNode) async throws {
+    try await partialSums.save(sums, as: source, of: node)
+    try await queues.post([.merge(node, source: source, events: sums.events)])
+  }
+
+  private func countHourShards(of root: SumNode) async throws {
+    for shard in 0..<EventPartition.hourShards {
+      let sums = try await quality.sumEvents(in: EventPartition(hour: root.hour, shard: shard), at: nil)
+      if sums.events > 0 { try await partialSums.save(sums, as: shard, of: root) }
+    }
+  }
+}
