@@ -122,7 +122,7 @@ final class Holdings {
     let hasNewFiles = last.map { $0.fileCount != look.fileCount } ?? false
     defer {
       let pause = look.isDone ? Self.lookPause * pace.stretch(beyond: 12) : Self.retryPause
-      look.again = now + pause + pace.delay(world.entropy)
+      look.again = now + pause + (isLeaving ? .zero : pace.delay(world.entropy))
       look.isWaiting = look.isWaiting || hasNewFiles || !look.isDone
       last = look
       due = nil
