@@ -145,7 +145,9 @@ import World
       bed.pass(seconds: 20)
     }
     bed.pass(seconds: 180)
-    let (reads, writes) = bed.takeOperations()
+    let (allReads, writes) = bed.takeOperations()
+    // Nodes share their polls of the charts, which this bed does not do.
+    let reads = allReads.filter { !["chart_versions", "charts"].contains($0.key.table) }
     #expect(try bed.seconds() == Int64(3 * viewers.count))
     #expect(bed.company.shelf.charts["GB"]?.top.first?.plays == Double(viewers.count / 2))
     var busiest: [String: Int] = [:]
