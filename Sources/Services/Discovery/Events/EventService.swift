@@ -58,7 +58,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   public var jobs: [BackgroundJob] {
     [
       BackgroundJob("recount_plays", every: .seconds(3), isPausable: true, round: popularity.recount(in:)),
-      BackgroundJob("follow_charts", every: .seconds(2), round: popularity.follow(in:)),
+      BackgroundJob("follow_charts", every: .seconds(2)) { _ in try await self.popularity.follow() },
       BackgroundJob("size_event_shards", every: .seconds(2), round: plan.update(in:)),
       BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: counter.count(in:)),
     ]

@@ -12,8 +12,6 @@ import World
 final class Popularity {
   private static let chartHours: Int64 = 7 * 24
   private static let insertPlay = "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES (?, ?, ?, ?)"
-  /// All nodes together read the charts at most about so often.
-  private static let followsPerSecond = 6
 
   var sampleSize = PlaySample.usualSize
   /// By region, and `Chart.world`.
@@ -21,7 +19,6 @@ final class Popularity {
   private var versions: [String: Int64] = [:]
   /// Plays above these are in no sample, and not written.
   private var thresholds: [Recounts.Part: Int64] = [:]
-  private var nextFollow: Instant?
   private let plan: ShardPlan
   private let relay: PlayRelay
   private let recounts: Recounts
@@ -160,11 +157,8 @@ final class Popularity {
   // MARK: Every node
 
   /// Brings the charts that have changed to the shelf.
-  func follow(in round: JobRound) async throws {
-    if let nextFollow, nextFollow > world.clock.now { try await round.throttle(for: nextFollow - world.clock.now) }
-    // Between 80 and 100%, so that nodes that have started together drift apart.
-    let pause = Duration.milliseconds(800 + world.entropy.below(200)) * plan.nodeCount / Self.followsPerSecond
-    nextFollow = world.clock.now + pause
+  func follow() async throws {
+    let session = session.sharing(maxAge: .seconds(1))
     let listed = try await session.execute("SELECT * FROM marquee.chart_versions WHERE scope = 'all'")
     thresholds = thresholds.filter { $0.key.hour >= now - 1 }
     var (regions, newest): ([String: DecayedPlays], [String: Int64]) = ([:], [:])

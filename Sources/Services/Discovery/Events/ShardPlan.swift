@@ -46,7 +46,6 @@ final class ShardPlan {
 
   /// Below level 4, some nodes may know only the partitions of a whole hour and `Recounts`.
   var isInUse: Bool { cluster.level() >= .four }
-  var nodeCount: Int { nodes.count }
   var hasSeveralDatacenters: Bool { nodes.contains { $0 != nodes.first } }
   var queueCount: Int { max(1, (1 << (sizes.last?.bits ?? 0)) / Self.shardsPerQueue) }
 
@@ -77,6 +76,7 @@ final class ShardPlan {
   }
 
   private func read() async throws {
+    let session = session.sharing(maxAge: .zero)
     var found: [Size] = []
     for row in try await session.execute("SELECT bits, since FROM marquee.event_shards WHERE scope = 'all'") {
       let size = try Size(bits: row.required("bits"), since: row.required("since"))

@@ -18,6 +18,8 @@ final class ErasureOutbox {
       "(target TEXT, id UUID, kind TEXT, erased_at TIMESTAMP, PRIMARY KEY ((target), id))"),
   ]
   private static let pollInterval = Duration.seconds(60)
+  /// All nodes poll, so they share their reads.
+  static let maxPollAge = Duration.seconds(10)
   /// Only some nodes may see a folder. The others report it once it has waited for so long.
   private static let overdueSeconds: Int64 = 600
   private static let pageRows = 500
@@ -27,6 +29,8 @@ final class ErasureOutbox {
   /// It gets the log before it is registered.
   private let continuousTarget: String?
   private var nextPoll: Instant
+  /// This node has changed the tables since its last poll.
+  private var hasOwnWork = false
   private var failure: BackupFailure?
 
   init(session: AvailableSession, clock: any Clock, continuousTarget: TargetAddress?) {
@@ -36,15 +40,18 @@ final class ErasureOutbox {
     nextPoll = clock.now + Self.pollInterval
   }
 
-  func targets() async throws(QueryFailure) -> [String] { try await registered() ?? [] }
+  func targets(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
+    try await registered(maxAge: maxAge) ?? []
+  }
 
-  private func recipients() async throws(QueryFailure) -> [String] {
-    guard let registered = try await registered() else { return [] }
+  private func recipients(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
+    guard let registered = try await registered(maxAge: maxAge) else { return [] }
     guard let continuousTarget, !registered.contains(continuousTarget) else { return registered }
     return registered + [continuousTarget]
   }
 
-  private func registered() async throws(QueryFailure) -> [String]? {
+  private func registered(maxAge: Duration) async throws(QueryFailure) -> [String]? {
+    let session = session.sharing(maxAge: maxAge)
     do {
       let rows = try await session.execute("SELECT target FROM marquee.backup_targets WHERE scope = 'all'")
       return try rows.map { row throws(QueryFailure) in try row.required("target") }
@@ -69,7 +76,7 @@ final class ErasureOutbox {
     _ = try await session.execute("DELETE FROM marquee.backup_erasures WHERE target = ?", [.text("\(target)")])
     let delete = "DELETE FROM marquee.backup_targets WHERE scope = 'all' AND target = ? IF EXISTS"
     _ = try await session.strong.settle(delete, [.text("\(target)")])
-    nextPoll = clock.now
+    hasOwnWork = true
   }
 
   func add(_ kind: Erasure.Kind, _ id: UUID) async throws(QueryFailure) {
@@ -77,25 +84,27 @@ final class ErasureOutbox {
       _ = try await session.execute(
         "INSERT INTO marquee.backup_erasures (target, id, kind, erased_at) VALUES (?, ?, ?, ?)",
         [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(clock.wallMilliseconds)])
-      nextPoll = clock.now
+      hasOwnWork = true
     }
   }
 
   /// At once after an erasure through this node, and otherwise now and then.
-  var isDue: Bool { clock.now >= nextPoll }
+  var isDue: Bool { hasOwnWork || clock.now >= nextPoll }
 
   func deliver(open: (TargetAddress) async throws -> BackupTarget) async throws {
     if isDue {
       nextPoll = clock.now + Self.pollInterval
       failure = nil
-      for target in try await recipients() { try await deliver(to: target, open: open) }
+      let maxAge = hasOwnWork ? .zero : Self.maxPollAge
+      hasOwnWork = false
+      for target in try await recipients(maxAge: maxAge) { try await deliver(to: target, maxAge: maxAge, open: open) }
     }
     if let failure { throw failure }
   }
 
   /// Those that still wait for a target.
-  func waiting(for target: String) async throws(QueryFailure) -> [Erasure] {
-    let rows = try await session.execute(
+  func waiting(for target: String, maxAge: Duration = .zero) async throws(QueryFailure) -> [Erasure] {
+    let rows = try await session.sharing(maxAge: maxAge).execute(
       "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ? LIMIT ?",
       [.text(target), .int(Self.pageRows)])
     return try rows.map { row throws(QueryFailure) in
@@ -106,8 +115,10 @@ final class ErasureOutbox {
     }
   }
 
-  private func deliver(to name: String, open: (TargetAddress) async throws -> BackupTarget) async throws {
-    let erasures = try await waiting(for: name)
+  private func deliver(to name: String, maxAge: Duration, open: (TargetAddress) async throws -> BackupTarget)
+    async throws
+  {
+    let erasures = try await waiting(for: name, maxAge: maxAge)
     guard let oldest = erasures.map(\.seconds).min() else { return }
     do {
       let target = try await open(try TargetAddress(name))
@@ -116,7 +127,7 @@ final class ErasureOutbox {
         _ = try await session.execute(
           "DELETE FROM marquee.backup_erasures WHERE target = ? AND id = ?", [.text(name), .uuid(erasure.id)])
       }
-      if erasures.count == Self.pageRows { nextPoll = clock.now }
+      if erasures.count == Self.pageRows { hasOwnWork = true }
     } catch {
       guard clock.wallSeconds - oldest > Self.overdueSeconds else { return }
       failure = BackupFailure(

@@ -40,7 +40,8 @@ import Testing
     #expect(problems == [])
     let partitions = try #require(phases["idle"]?["busiest_partitions"]?.array)
     let operations = { (table: String) in partitions.first { $0["table"]?.string == table }?["operations"]?.integer }
-    // On their own, eight nodes would read two replicas 20 and 50 times each.
+    // On their own, eight nodes would read two replicas 10, 20 and 50 times each.
+    #expect((10...70).contains(try #require(operations("marquee.chart_versions"))))
     #expect((20...140).contains(try #require(operations("marquee_strong.sign_outs"))))
     #expect((20...280).contains(try #require(operations("marquee.title_changes"))))
   }
