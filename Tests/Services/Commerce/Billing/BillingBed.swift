@@ -205,7 +205,10 @@ final class BillingBed {
   }
 
   /// A round may fail: tests cut the provider and the store off on purpose, and check the outcome.
-  func round() throws { try loop.run { _ = try? await self.service.runSchedule() } }
+  func round(on node: BillingService? = nil) throws {
+    let node = node ?? service
+    try loop.run { _ = try? await node.runSchedule() }
+  }
 
   /// The schedule runs each half day.
   func pass(days: Int) throws {
@@ -216,10 +219,10 @@ final class BillingBed {
   }
 
   /// Until nothing is under way.
-  func rest() throws {
+  func rest(on node: BillingService? = nil) throws {
     for _ in 0..<4 {
       loop.pass(.seconds(60))
-      try round()
+      try round(on: node)
     }
   }
 

@@ -20,7 +20,7 @@ import Web
 
   /// One is frozen with the lease in its hand; when that has run out another renews, and then the first goes on.
   @Test(arguments: [
-    "INSERT INTO marquee_strong.billing_due", "BEGIN BATCH", "SELECT body", "IF NOT EXISTS", "invoice_numbers",
+    "INSERT INTO marquee_strong.billing_due", "BEGIN BATCH", "SELECT body", "IF NOT EXISTS", "invoice_",
   ])
   func twoWhoBothHoldTheLeaseChargeOnce(frozenAt statement: String) throws {
     try bed.choose("basic")
@@ -35,6 +35,8 @@ import Web
     bed.loop.pass(.seconds(21))
     let other = bed.otherNode()
     try bed.loop.run { try await other.runSchedule() }
+    #expect(charges == 2)
+    try bed.rest(on: other)
     #expect(try charges == 2 && bed.books().documents.map(\.serial) == [1, 2])
     wake()
     bed.loop.drain()
@@ -97,6 +99,7 @@ import Web
   }
 
   @Test func aPurchaseCostsFewStatements() throws {
+    bed.level.current = .three
     try bed.add(2)
     try bed.choose("basic", as: 2)
     try bed.rest()
