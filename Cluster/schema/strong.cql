@@ -112,6 +112,11 @@ CREATE TABLE IF NOT EXISTS billing_codes (digest TEXT PRIMARY KEY, promotion TEX
 -- A cache of what each account adds to the subscriber report, at one version of its billing. It may be truncated.
 CREATE TABLE IF NOT EXISTS billing_figures (user_id UUID PRIMARY KEY, version BIGINT, body TEXT);
 
+-- Documents that wait for a number. slot is the Unix time in seconds, divided by 2. Rows expire, and a lost row is
+-- written again.
+CREATE TABLE IF NOT EXISTS invoice_queue (slot BIGINT, series TEXT, user_id UUID, document BIGINT, series_suffix
+  TEXT, PRIMARY KEY ((slot), series, user_id, document)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
+
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));
 

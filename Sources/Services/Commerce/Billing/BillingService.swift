@@ -50,7 +50,7 @@ public final class BillingService {
   let featureLevel: () -> FeatureLevel
   let printer = ReceiptPrinter()
   let brand: Brand
-  private let numbers: InvoiceNumbers
+  let numbering: DocumentNumbering
   private let subscribers: [Subscriber]
   private(set) var schedule: Schedule?
   /// This node's last comparison with the provider.
@@ -67,8 +67,12 @@ public final class BillingService {
     brand = options.brand
     let (strong, clock) = (session.strong, world.clock)
     (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
-    (codes, numbers) = (Codes(session: strong), InvoiceNumbers(session: strong))
+    codes = Codes(session: strong)
     let restores = RestoreLog(session: strong, world: world, epoch: options.restoreEpoch)
+    let numbers = InvoiceNumbers(session: strong)
+    let queue = InvoiceQueue(
+      session: session, numbers: numbers, restores: restores, clock: clock, featureLevel: options.featureLevel)
+    numbering = DocumentNumbering(numbers: numbers, queue: queue)
     let systems = options.events.map { events in
       events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
     }
@@ -210,16 +214,6 @@ public final class BillingService {
     try await AccountWatchers(session: store.strong, clock: world.clock).notify(of: record.id)
   }
 
-  /// - Returns: by their indices, the documents that had no number, each with its number.
-  func newlyNumbered(of record: BillingRecord) async throws -> [Int: Document] {
-    var documents: [Int: Document] = [:]
-    for (index, document) in record.books.documents.enumerated() where document.serial == nil {
-      documents[index] = try await numbers.numbered(
-        document, at: Int64(index) + 1, of: record.id, suffixes: record.restore.seriesSuffixes)
-    }
-    return documents
-  }
-
   /// - Returns: by subscriber, the last event that it has had.
   private func tell(of record: BillingRecord) async throws -> [String: Int64] {
     var told = record.tasks.told
@@ -260,10 +254,11 @@ public final class BillingService {
   }
 
   private func runTasks(_ record: inout BillingRecord) async throws {
+    let knownCount = record.books.documents.count
     try await settle(&record)
     try await mirror(record)
     let before = record
-    let documents = try await newlyNumbered(of: record)
+    let documents = try await numbering.collectOrQueue(record, knownCount: knownCount)
     let told = try await tell(of: record)
     var isForgotten = false
     if before.books.standing.isErased, before.books.pending == nil, let customer = before.books.standing.customerID {
@@ -285,7 +280,7 @@ extension BillingService: Service {
 
   public static var tables: [ServiceTable] {
     let own = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table] + InvoiceNumbers.tables + Prices.tables
-    return own + [LedgerSummary.table] + TestProvider.tables
+    return own + [LedgerSummary.table, InvoiceQueue.table] + TestProvider.tables
   }
 
   /// The test provider has pages of its own.
@@ -294,7 +289,7 @@ extension BillingService: Service {
     return own + [reports.route, importRoute] + ((provider as? TestProvider)?.routes ?? [])
   }
 
-  public var jobs: [BackgroundJob] { schedule.map { [$0.job, pauseJob, store.prices.job] } ?? [] }
+  public var jobs: [BackgroundJob] { schedule.map { [$0.job, numbering.queue.job, pauseJob, store.prices.job] } ?? [] }
 
   public var findings: [ServiceFinding] {
     guard provider is TestProvider else { return pauseFindings }

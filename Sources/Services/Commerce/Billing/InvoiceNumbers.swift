@@ -1,5 +1,5 @@
-// Numbers without gaps. One conditional batch counts a series on and notes which document has the new number, so a
-// document that is asked about twice has one, and whoever dies before its account hears of it loses none.
+// Invoice numbers without gaps. One conditional batch advances a series and records which documents have the new
+// numbers. So a document that is submitted twice gets one number, and a crash or a lost answer loses none.
 
 import Base
 import Ledger
@@ -7,60 +7,110 @@ import Query
 import Web
 import World
 
+/// Identifies an invoice or a credit note.
+struct DocumentKey: Hashable, Comparable {
+  let account: UUID
+  /// Its position in its account, counted from 1.
+  let place: Int64
+
+  var values: [CQLValue] { [.uuid(account), .int(place)] }
+
+  static func < (a: Self, b: Self) -> Bool { (a.account, a.place) < (b.account, b.place) }
+}
+
+extension DocumentKey {
+  init(_ row: ResultRow) throws(QueryFailure) {
+    self.init(account: try row.required("user_id"), place: try row.required("document"))
+  }
+}
+
 /// Loop-bound.
 final class InvoiceNumbers {
+  /// Documents in one transaction.
+  static let maxBatch = 200
   private static let table = "marquee_strong.invoice_numbers"
   private static let maxTries = 32
 
   private let session: StrongSession
   /// By series, its last number as far as this node knows.
   private var last: [String: Int64] = [:]
-  private let turns = Turns<String>()
+  private let groups = GroupCommit<String, DocumentKey, Int64?>(maxItems: maxBatch)
 
   init(session: StrongSession) { self.session = session }
 
-  /// Numbers a document in the current series, unless it has a number from before a restore.
+  /// Returns the document with its number from before a restore, or else moved to the current series.
   /// - Parameter suffixes: as `RestoreState.seriesSuffixes`.
-  func numbered(_ document: Document, at place: Int64, of account: UUID, suffixes: [String]) async throws -> Document {
-    var numbered = document
+  func afterRestores(_ document: Document, _ key: DocumentKey, suffixes: [String]) async throws -> Document {
+    var moved = document
     // The old cluster may have used any later number of an earlier series.
     for next in suffixes.dropFirst(suffixes.firstIndex { $0 == document.seriesSuffix }.map { $0 + 1 } ?? 0) {
       let rows = try await session.read(
         "SELECT serial FROM \(Self.table) WHERE series = ? AND user_id = ? AND document = ?",
-        [.text(numbered.series), .uuid(account), .int(place)])
-      numbered.serial = try rows.first?.optional("serial")
-      if numbered.serial != nil { return numbered }
-      numbered.seriesSuffix = next
+        [.text(moved.series)] + key.values)
+      moved.serial = try rows.first?.optional("serial")
+      if moved.serial != nil { return moved }
+      moved.seriesSuffix = next
     }
-    numbered.serial = try await serial(of: place, of: account, in: numbered.series)
-    return numbered
+    return moved
   }
 
-  /// - Parameter document: its place within its account; it must have been written.
-  private func serial(of document: Int64, of account: UUID, in series: String) async throws -> Int64 {
-    await turns.wait(for: series)
-    defer { turns.end(series) }
-    let key: [CQLValue] = [.text(series), .uuid(account), .int(document)]
+  /// The numbers that these documents already have. It runs no Paxos round, so it delays no numbering.
+  func find(_ documents: [DocumentKey], in series: String) async throws -> [DocumentKey: Int64] {
+    let keys = documents.map { _ in "(?, ?)" }.joined(separator: ", ")
+    let select = SimpleStatement(
+      "SELECT user_id, document, serial FROM \(Self.table) WHERE series = ? AND (user_id, document) IN (\(keys))",
+      [.text(series)] + documents.flatMap(\.values))
+    var serials: [DocumentKey: Int64] = [:]
+    for row in try await session.readCommitted(select) { serials[try DocumentKey(row)] = try row.optional("serial") }
+    return serials
+  }
+
+  /// Numbers one document, in a batch with those for which other callers on this node are waiting.
+  func assign(_ document: DocumentKey, in series: String) async throws -> Int64? {
+    try await groups.submit(document, to: series) { documents in
+      let serials = try await assign(documents, in: series)
+      return documents.map { serials[$0] }
+    }
+  }
+
+  /// Numbers those that have no number yet, in one transaction unless another node interferes.
+  /// - Parameter documents: at most `maxBatch`. They must have been written.
+  /// - Returns: the numbers of all of them.
+  func assign(_ documents: [DocumentKey], in series: String) async throws -> [DocumentKey: Int64] {
+    var serials: [DocumentKey: Int64] = [:]
+    var unnumbered = Set(documents).sorted()
     for _ in 0..<Self.maxTries {
-      let next = last[series, default: 0] + 1
-      let outcome = try await session.change([
-        SimpleStatement(
-          "UPDATE \(Self.table) SET last = ? WHERE series = ? IF last = ?", [.int(next), key[0], .int(last[series])]),
-        SimpleStatement(
-          "UPDATE \(Self.table) SET serial = ? WHERE series = ? AND user_id = ? AND document = ? IF serial = null",
-          [.int(next)] + key),
-      ])
-      switch outcome {
+      let before = last[series]
+      switch try await session.change(Self.batch(numbering: unnumbered, in: series, after: before)) {
       case .applied:
-        last[series] = next
-        return next
+        let first = (before ?? 0) + 1
+        for (document, serial) in zip(unnumbered, first...) { serials[document] = serial }
+        last[series] = first + Int64(unnumbered.count) - 1
+        return serials
       case .refused(let row):
-        last[series] = try? row.optional("last")
-        if let serial: Int64 = try? row.optional("serial") { return serial }
+        let current: Int64? = try? row.optional("last")
+        let taken: Int64? = try? row.optional("serial")
+        last[series] = current
+        guard taken != nil || current == before else { continue }
+        sometimes("invoice submitted for a number twice")
+        serials.merge(try await find(unnumbered, in: series)) { $1 }
+        unnumbered.removeAll { serials[$0] != nil }
+        if unnumbered.isEmpty { return serials }
       case .unknown: continue
       }
     }
     throw QueryFailure.request(.overloaded("too many concurrent requests for an invoice number"))
+  }
+
+  private static func batch(numbering documents: [DocumentKey], in series: String, after last: Int64?)
+    -> [SimpleStatement]
+  {
+    let first = (last ?? 0) + 1
+    let advance = SimpleStatement(
+      "UPDATE \(table) SET last = ? WHERE series = ? IF last = ?",
+      [.int(first + Int64(documents.count) - 1), .text(series), .int(last)])
+    let update = "UPDATE \(table) SET serial = ? WHERE series = ? AND user_id = ? AND document = ? IF serial = null"
+    return [advance] + zip(documents, first...).map { SimpleStatement(update, [.int($1), .text(series)] + $0.values) }
   }
 }
 

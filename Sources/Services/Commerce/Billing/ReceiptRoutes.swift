@@ -31,7 +31,7 @@ extension BillingService {
   /// With all its documents' numbers, which the schedule may not have come to yet.
   func numbered(_ id: UUID) async throws -> BillingRecord {
     var record = try await store.read(id)
-    for (index, document) in try await newlyNumbered(of: record) { record.books.documents[index] = document }
+    for (index, document) in try await numbering.numberNow(record) { record.books.documents[index] = document }
     return record
   }
 

@@ -25,6 +25,8 @@ final class WatchedRunner: StatementRunner {
   /// The first statement that has this in it waits until `held` is called.
   var holds: String?
   var held: (() -> Void)?
+  /// The first statement that has this in it is carried out, and its outcome is reported as unknown.
+  var losesAnswerTo: String?
 
   init(_ runner: EngineRunner) { self.runner = runner }
 
@@ -35,6 +37,12 @@ final class WatchedRunner: StatementRunner {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     statements.append(cql)
+    if let losesAnswerTo, cql.contains(losesAnswerTo) {
+      self.losesAnswerTo = nil
+      return runner.run(cql, values, options, for: principal) { _ in
+        completion(.failure(.request(.unknownOutcome(.serial, accepted: 1, required: 2))))
+      }
+    }
     let go = { self.runner.run(cql, values, options, for: principal, completion: completion) }
     guard let holds, cql.contains(holds) else { return go() }
     (self.holds, held) = (nil, go)
@@ -208,6 +216,8 @@ final class BillingBed {
   func round(on node: BillingService? = nil) throws {
     let node = node ?? service
     try loop.run { _ = try? await node.runSchedule() }
+    loop.pass(.seconds(4))
+    try loop.run { _ = try? await node.runNumbering() }
   }
 
   /// The schedule runs each half day.
@@ -221,7 +231,7 @@ final class BillingBed {
   /// Until nothing is under way.
   func rest(on node: BillingService? = nil) throws {
     for _ in 0..<4 {
-      loop.pass(.seconds(60))
+      loop.pass(.seconds(56))
       try round(on: node)
     }
   }
@@ -264,4 +274,5 @@ extension Day {
 
 extension BillingService {
   func runSchedule() async throws { try await schedule?.job.runOnce(in: world) }
+  func runNumbering() async throws { try await numbering.queue.job.runOnce(in: world) }
 }

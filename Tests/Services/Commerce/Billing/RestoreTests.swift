@@ -126,6 +126,20 @@ extension BillingBed {
     #expect(stripe.charges == [799, 799] && emails == 1 && other.findings.isEmpty)
   }
 
+  /// The old cluster has given the next number of that series to a document that the backup lacks.
+  @Test func aQueuedDocumentGetsNoNumberInAClosedSeries() throws {
+    try bed.rest()
+    bed.loop.pass(.seconds(29 * 86_400))
+    try bed.loop.run { try await self.bed.service.runSchedule() }
+    #expect(bed.bed.rows("SELECT series FROM marquee_strong.invoice_queue") == ["EU-2027"])
+    try bed.restore(bed.backUp())
+    try bed.loop.run { try await self.bed.service.runNumbering() }
+    try bed.resume()
+    try bed.check()
+    let documents = try bed.books().documents
+    #expect(documents.map(\.serial) == [1, 1] && documents.map { $0.seriesSuffix != nil } == [false, true])
+  }
+
   @Test func purchasesAreRecordedCreditedOrReported() throws {
     try bed.add(2, card: nil)
     try bed.add(3, card: nil)
