@@ -117,6 +117,9 @@ CREATE TABLE IF NOT EXISTS billing_figures (user_id UUID PRIMARY KEY, version BI
 CREATE TABLE IF NOT EXISTS invoice_queue (slot BIGINT, series TEXT, user_id UUID, document BIGINT, series_suffix
   TEXT, PRIMARY KEY ((slot), series, user_id, document)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
+-- How many shards billing_due has, in one row (scope is 'all'). Without the row it has 16. It must never fall.
+CREATE TABLE IF NOT EXISTS billing_shard_count (scope TEXT PRIMARY KEY, shards INT);
+
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));
 

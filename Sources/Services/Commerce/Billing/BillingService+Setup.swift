@@ -18,8 +18,8 @@ extension BillingService {
     let settings = host.settings[BillingSettings.self]
     guard settings.provider != .none else { return nil }
     var options = BillingOptions(
-      provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel }, post: post,
-      brand: brand)
+      provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel },
+      hostID: host.hostID, members: { host.members }, post: post, brand: brand)
     // A restore changes the schema when it begins and when it ends.
     options.restoreEpoch = { host.isRestoring ? nil : host.upheavals }
     if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }
@@ -28,8 +28,7 @@ extension BillingService {
     }
     return BillingService(
       session: QuorumSession(session: host.session.acting(for: .service("billing")), isAlone: { host.isAlone }),
-      options: options, world: host.world, bearerTokens: BearerTokens(host.secrets), holder: host.hostID.description,
-      logger: host.log)
+      options: options, world: host.world, bearerTokens: BearerTokens(host.secrets), logger: host.log)
   }
 
   private static func provider(_ settings: BillingSettings, _ host: any ServiceHost, _ machine: Machine, _ brand: Brand)

@@ -19,6 +19,9 @@ struct BillingOptions {
   var provider: any PaymentProvider
   /// The cluster's. Nothing is written that nodes of that level cannot read.
   var featureLevel: () -> FeatureLevel
+  var hostID: UUID
+  /// With this node.
+  var members: () -> [ClusterMember]
   /// A price book that holds until one is published.
   var examplePrices: JSON?
   /// The company's other systems, what they know events by, and how they are reached.
@@ -59,9 +62,8 @@ public final class BillingService {
   /// By what the metrics call them.
   var counts: [String: [String: Int]] = [:]
 
-  /// - Parameter holder: names this node.
   init(
-    session: QuorumSession, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
+    session: QuorumSession, options: BillingOptions, world: World, bearerTokens: BearerTokens?,
     logger: Logger = .silent
   ) {
     brand = options.brand
@@ -82,10 +84,12 @@ public final class BillingService {
     hasSystems = systems != nil
     featureLevel = options.featureLevel
     subscribers = (systems ?? []) + (customer ?? [])
+    let shards = ScheduleShards(
+      session: strong, hostID: options.hostID, members: options.members, featureLevel: options.featureLevel)
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices),
-      restores: restores, clock: clock, subscribers: subscribers.map(\.name))
-    schedule = Schedule(session: session, restores: restores, world: world, holder: holder) { [weak self] in
+      restores: restores, shards: shards, clock: clock, subscribers: subscribers.map(\.name))
+    schedule = Schedule(store: store, world: world, holder: options.hostID.description) { [weak self] in
       try await self?.look(at: $0, dueBy: $1) ?? []
     }
     (provider as? TestProvider)?.deliver = { [weak self] in _ = try await self?.take(webhook: $0, signature: $1) }
@@ -236,9 +240,9 @@ public final class BillingService {
   /// The schedule's look at an account.
   /// - Parameter rows: that have it due.
   /// - Returns: those that are of no more use.
-  private func look(at id: UUID, dueBy rows: [Schedule.Row]) async throws -> [Schedule.Row] {
+  private func look(at id: UUID, dueBy rows: [DueRow]) async throws -> [DueRow] {
     var record = try await store.read(id)
-    func isLeft(_ row: Schedule.Row) -> Bool {
+    func isLeft(_ row: DueRow) -> Bool {
       // One of a version to come may belong to a change that is on its way; the look's own change puts an end to that.
       row.version > record.version
         || (row.milliseconds, row.version) == (record.tasks.dueMilliseconds, record.tasks.dueVersion)
@@ -280,7 +284,7 @@ extension BillingService: Service {
 
   public static var tables: [ServiceTable] {
     let own = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table] + InvoiceNumbers.tables + Prices.tables
-    return own + [LedgerSummary.table, InvoiceQueue.table] + TestProvider.tables
+    return own + [LedgerSummary.table, InvoiceQueue.table, ScheduleShards.table] + TestProvider.tables
   }
 
   /// The test provider has pages of its own.
@@ -289,7 +293,9 @@ extension BillingService: Service {
     return own + [reports.route, importRoute] + ((provider as? TestProvider)?.routes ?? [])
   }
 
-  public var jobs: [BackgroundJob] { schedule.map { [$0.job, numbering.queue.job, pauseJob, store.prices.job] } ?? [] }
+  public var jobs: [BackgroundJob] {
+    schedule.map { [$0.job, store.shards.job, numbering.queue.job, pauseJob, store.prices.job] } ?? []
+  }
 
   public var findings: [ServiceFinding] {
     guard provider is TestProvider else { return pauseFindings }

@@ -54,7 +54,6 @@ struct BillingRecord {
 
 /// Loop-bound.
 final class BillingStore {
-  static let shards: UInt64 = 16
   private static let table = "marquee_strong.billing"
   /// Each one that fails is another's success.
   private static let maxTries = 24
@@ -69,11 +68,18 @@ final class BillingStore {
   let session: QuorumSession
   let prices: Prices
   let restores: RestoreLog
+  let shards: ScheduleShards
+  let due: DueTable
   private let clock: any Clock
   /// Their names in `Tasks.told`.
   private let subscribers: [String]
 
-  init(session: QuorumSession, prices: Prices, restores: RestoreLog, clock: any Clock, subscribers: [String]) {
+  init(
+    session: QuorumSession, prices: Prices, restores: RestoreLog, shards: ScheduleShards, clock: any Clock,
+    subscribers: [String]
+  ) {
+    self.shards = shards
+    due = DueTable(session: session)
     self.session = session
     self.prices = prices
     self.restores = restores
@@ -233,15 +239,10 @@ final class BillingStore {
     let due = moments.compactMap(\.self).min()
     guard record.isLookedAt || due ?? .max < record.tasks.dueMilliseconds ?? .max else { return }
     (record.tasks.dueMilliseconds, record.tasks.dueVersion) = (due, record.version)
-    record.tasks.shard = Int64((record.id.high ^ record.id.low) % Self.shards)
+    let shard = shards.shard(of: record.id)
+    record.tasks.shard = Int64(shard)
     guard let due else { return }
-    // What has a condition is on the disks before it is answered.
-    _ = try await strong.settle(
-      "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?) IF NOT EXISTS",
-      [
-        .int(record.tasks.shard), .timestamp(due), .uuid(record.id),
-        .int(record.version),
-      ])
+    try await self.due.add(DueRow(shard: shard, milliseconds: due, account: record.id, version: record.version))
   }
 }
 
@@ -269,25 +270,6 @@ extension BillingStore {
     }
   }
 
-  /// The longest due first.
-  static func due(in shard: Int, milliseconds: ClosedRange<Int64>) -> TableRead<[(account: UUID, row: Schedule.Row)]> {
-    TableRead(
-      "SELECT due_at, user_id, version FROM marquee_strong.billing_due WHERE shard = ? AND due_at >= ? AND due_at <= ?",
-      [.int(shard), .timestamp(milliseconds.lowerBound), .timestamp(milliseconds.upperBound)]
-    ) { rows throws(QueryFailure) in
-      try rows.map { row throws(QueryFailure) in
-        let due = Schedule.Row(milliseconds: try row.required("due_at"), version: try row.required("version"))
-        return (try row.required("user_id"), due)
-      }
-    }
-  }
-
-  static func deleteDue(_ row: Schedule.Row, of account: UUID, in shard: Int) -> SimpleStatement {
-    SimpleStatement(
-      "DELETE FROM marquee_strong.billing_due WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?",
-      [.int(shard), .timestamp(row.milliseconds), .uuid(account), .int(row.version)])
-  }
-
   static let tables = [
     ServiceTable(
       "marquee_strong.billing",
@@ -300,16 +282,7 @@ extension BillingStore {
       """
       (user_id UUID, version BIGINT STATIC, kind TEXT, n BIGINT, body TEXT, PRIMARY KEY ((user_id), kind, n))
       """),
-    ServiceTable(
-      "marquee_strong.billing_due",
-      """
-      When an account is due, and the version that said so; written before that version. A deleted row that comes back
-      is harmless.
-      """,
-      """
-      (shard INT, due_at TIMESTAMP, user_id UUID, version BIGINT, PRIMARY KEY ((shard), due_at, user_id, version))
-      WITH gc_grace_seconds = 10800
-      """),
+    DueTable.table,
   ]
 }
 

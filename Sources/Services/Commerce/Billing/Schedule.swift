@@ -1,5 +1,5 @@
-// Looks at the accounts that are due, the longest due first. A shard is its lease's holder's; that spares work, and no
-// more is asked of it: two who both believe to hold it meet at each account's version (BillingStore.swift).
+// Visits the accounts that are due in this node's shards, the longest due first. A shard's lease only saves duplicate
+// work: if two nodes both believe that they hold it, each account's version keeps them apart (BillingStore.swift).
 
 import Base
 import Query
@@ -8,12 +8,6 @@ import World
 
 /// Loop-bound.
 final class Schedule {
-  /// A row of `billing_due`.
-  struct Row {
-    var milliseconds: Int64
-    var version: Int64
-  }
-
   private struct Shard {
     /// Before this nothing was left when it was last read. What lies there is deleted, and costs to be passed.
     var floorMilliseconds: Int64 = 0
@@ -22,71 +16,105 @@ final class Schedule {
     var lateSeconds = 0
   }
 
+  /// The next page of a shard.
+  private struct Cursor {
+    let shard: Int
+    let milliseconds: ClosedRange<Int64>
+    var options: SessionOptions
+  }
+
   private static let leaseTime = Duration.seconds(20)
   private static let accountsAtOnce = 16
-  /// Pages of one shard in a round, so that none waits for another's backlog.
-  private static let maxPages = 16
+  /// A renewal then spends seconds waiting for round trips.
+  private static let accountsAtOnceAcrossDatacenters = 128
+  /// Pages of one shard in a round, after which the node checks again which shards are its own.
+  private static let maxPages = 8
 
-  private let session: QuorumSession
+  private let due: DueTable
+  private let assignment: ScheduleShards
   private let world: World
   private let restores: RestoreLog
-  private let look: (UUID, [Row]) async throws -> [Row]
+  private let look: (UUID, [DueRow]) async throws -> [DueRow]
   private let lease: JobLease
-  private var shards = [Shard](repeating: Shard(), count: Int(BillingStore.shards))
+  private var shards: [Int: Shard] = [:]
 
   /// - Parameter look: does what is due of an account, and says which of its rows may go.
   init(
-    session: QuorumSession, restores: RestoreLog, world: World, holder: String,
-    look: @escaping (UUID, [Row]) async throws -> [Row]
+    store: BillingStore, world: World, holder: String, look: @escaping (UUID, [DueRow]) async throws -> [DueRow]
   ) {
-    self.session = session
-    self.restores = restores
+    due = store.due
+    assignment = store.shards
+    restores = store.restores
     self.world = world
     self.look = look
     lease = JobLease(
-      on: Self.shardLeases, key: "shard", holder: holder, duration: Self.leaseTime, session: session.strong,
+      on: Self.shardLeases, key: "shard", holder: holder, duration: Self.leaseTime, session: store.strong,
       clock: world.clock)
   }
 
-  var lateSeconds: Int { shards.map(\.lateSeconds).max() ?? 0 }
+  var lateSeconds: Int { shards.values.map(\.lateSeconds).max() ?? 0 }
 
   var job: BackgroundJob {
     BackgroundJob("billing_schedule", every: .seconds(2), isPausable: true) { [self] round in
       guard try await !restores.state().isPaused else { return }
-      let owned = shards.indices.filter { round.owns(Int32($0)) }
-      for shard in shards.indices where !owned.contains(shard) { shards[shard] = Shard() }
-      await round.each(owned) { try await work(on: $0, round) }
+      let owned = assignment.owned(in: round)
+      shards = Dictionary(uniqueKeysWithValues: owned.map { ($0, shards[$0] ?? Shard()) })
+      let atOnce = assignment.spansDatacenters ? Self.accountsAtOnceAcrossDatacenters : Self.accountsAtOnce
+      var cursors = owned.map { start(of: $0, pageRows: 2 * atOnce) }
+      for _ in 0..<Self.maxPages where !cursors.isEmpty { cursors = await work(on: cursors, atOnce: atOnce, round) }
     }
   }
 
-  private func work(on shard: Int, _ round: JobRound) async throws {
+  private func start(of shard: Int, pageRows: Int) -> Cursor {
     let now = world.clock.wallMilliseconds
-    if world.clock.now >= shards[shard].floorUntil {
-      (shards[shard].floorMilliseconds, shards[shard].floorUntil) = (0, world.clock.now + .seconds(60))
+    var state = shards[shard] ?? Shard()
+    if world.clock.now >= state.floorUntil {
+      state.floorMilliseconds = 0
+      state.floorUntil = world.clock.now + .seconds(60)
+      shards[shard] = state
     }
-    var options = SessionOptions(pageSize: Self.accountsAtOnce)
-    let due = BillingStore.due(in: shard, milliseconds: min(shards[shard].floorMilliseconds, now)...now)
-    for page in 0..<Self.maxPages {
-      let found = try await session.execute(due.statement.text, due.statement.values, options: options)
-      let rows = try due.decode(found)
-      if page == 0 {
-        let oldest = rows.first?.row.milliseconds ?? now
-        (shards[shard].floorMilliseconds, shards[shard].lateSeconds) = (
-          min(oldest, now - 10_000), Int((now - oldest) / 1000)
-        )
-      }
-      guard !rows.isEmpty, try await lease.holds(.int(shard)) else { return }
-      let accounts = Dictionary(grouping: rows, by: \.account).sorted { $0.key < $1.key }
-      // What fails stays due.
-      await round.concurrently(accounts) { [self] account in
-        for row in try await look(account.key, account.value.map(\.row)) {
-          let deletion = BillingStore.deleteDue(row, of: account.key, in: shard)
-          try await session.execute(deletion.text, deletion.values)
-        }
-      }
-      guard let state = found.pagingState else { return }
-      options.pagingState = state
+    return Cursor(
+      shard: shard, milliseconds: min(state.floorMilliseconds, now)...now, options: SessionOptions(pageSize: pageRows))
+  }
+
+  /// Visits the accounts of one page of each shard.
+  /// - Returns: the pages that follow.
+  private func work(on cursors: [Cursor], atOnce: Int, _ round: JobRound) async -> [Cursor] {
+    var rows: [DueRow] = []
+    var following: [Cursor] = []
+    await each(cursors, atOnce: atOnce, round) { [self] cursor in
+      let page = try await due.page(of: cursor.shard, milliseconds: cursor.milliseconds, options: cursor.options)
+      if cursor.options.pagingState == nil { note(oldest: page.rows.first, of: cursor) }
+      guard !page.rows.isEmpty, try await lease.holds(.int(cursor.shard)) else { return }
+      rows += page.rows
+      guard let next = page.next else { return }
+      following.append(Cursor(shard: cursor.shard, milliseconds: cursor.milliseconds, options: next))
     }
+    let accounts = Dictionary(grouping: rows, by: \.account)
+      .sorted { ($0.value[0].milliseconds, $0.key) < ($1.value[0].milliseconds, $1.key) }
+    // What fails stays due.
+    await each(accounts, atOnce: atOnce, round) { [self] account in
+      for row in try await look(account.key, account.value) { try await due.remove(row) }
+    }
+    return following
+  }
+
+  private func note(oldest row: DueRow?, of cursor: Cursor) {
+    let now = cursor.milliseconds.upperBound
+    let oldest = row?.milliseconds ?? now
+    shards[cursor.shard]?.floorMilliseconds = min(oldest, now - 10_000)
+    shards[cursor.shard]?.lateSeconds = Int((now - oldest) / 1000)
+  }
+
+  /// Works on the items in order, and starts the next as soon as fewer than `atOnce` are running.
+  private func each<Item>(
+    _ items: [Item], atOnce: Int, _ round: JobRound, _ work: @escaping (Item) async throws -> Void
+  ) async {
+    var rest = items[...]
+    let worker: () async -> Void = {
+      while let item = rest.popFirst() { await round.each([item], work) }
+    }
+    _ = await world.spawner.concurrently(Array(repeating: worker, count: min(atOnce, items.count)))
   }
 }
 

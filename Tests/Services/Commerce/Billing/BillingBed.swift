@@ -88,12 +88,28 @@ final class ClusterLevel {
   var current = FeatureLevel.newest
 }
 
+/// The members as one node sees them. Nodes are numbered from 0.
+final class MemberList {
+  var count = 1
+  var down: Set<Int> = []
+
+  static func hostID(_ node: Int) -> UUID { UUID(high: 1, low: UInt64(node)) }
+
+  var members: [ClusterMember] {
+    (0..<count).reversed().map {
+      ClusterMember(
+        hostID: Self.hostID($0), httpAddress: "", isLive: !down.contains($0), isLeaving: false)
+    }
+  }
+}
+
 final class BillingBed {
   let loop = TestLoop()
   let bed: TestBed
   let listener: Listener
   let stripe: FakeStripe
   let level = ClusterLevel()
+  let cluster = MemberList()
   /// Billing's own statements, and the provider's.
   let runner: WatchedRunner
   let providerRunner: WatchedRunner
@@ -117,7 +133,9 @@ final class BillingBed {
       session: AvailableSession(session: Session(runner: providerRunner, principal: .anonymous), clock: loop.clock),
       world: loop.world)
     stripe = FakeStripe(loop)
-    var options = BillingOptions(provider: provider, featureLevel: { [level] in level.current })
+    var options = BillingOptions(
+      provider: provider, featureLevel: { [level] in level.current }, hostID: MemberList.hostID(0),
+      members: { [cluster] in cluster.members })
     if usesStripe {
       options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, clock: loop.clock)
     }
@@ -127,23 +145,36 @@ final class BillingBed {
       options.post = Post(mailer: listener, site: "", brand: options.brand, clock: loop.clock, logger: .silent)
     }
     self.options = options
-    service = Self.node("a", runner, options, loop)
+    service = Self.node(runner, options, loop)
     site = Site(RouteTable(service.routes + (usesStripe ? provider.routes : [])), loop: loop)
   }
 
-  private static func node(_ name: String, _ runner: WatchedRunner, _ options: BillingOptions, _ loop: TestLoop)
+  private static func node(_ runner: WatchedRunner, _ options: BillingOptions, _ loop: TestLoop)
     -> BillingService
   {
     let service = BillingService(
       session: QuorumSession(session: Session(runner: runner, principal: .anonymous)), options: options,
       world: loop.world,
-      bearerTokens: BearerTokens(secret: Site.secret), holder: name)
+      bearerTokens: BearerTokens(secret: Site.secret))
     // Tests send webhooks by themselves.
     (options.provider as? TestProvider)?.deliver = { _, _ in }
     return service
   }
 
-  func otherNode() -> BillingService { Self.node("b", WatchedRunner(EngineRunner(engine: bed.engine)), options, loop) }
+  /// It takes the first node for dead, and has all shards.
+  func otherNode() -> BillingService {
+    let view = MemberList()
+    view.count = 2
+    view.down = [0]
+    return node(1, seeing: view, runner: WatchedRunner(EngineRunner(engine: bed.engine)))
+  }
+
+  func node(_ number: Int, seeing view: MemberList, runner: WatchedRunner) -> BillingService {
+    var options = options
+    options.hostID = MemberList.hostID(number)
+    options.members = { view.members }
+    return Self.node(runner, options, loop)
+  }
 
   static func id(_ person: Int) -> UUID { UUID(random: UInt64(person) << 32, UInt64(person) &* 0x9E37_79B9_7F4A_7C15) }
 

@@ -32,13 +32,14 @@ private final class HeldMail: Mailer {
 
   init() throws {
     bed = try BillingBed()
-    var options = BillingOptions(provider: bed.provider, featureLevel: { .initial })
+    var options = BillingOptions(
+      provider: bed.provider, featureLevel: { .initial }, hostID: MemberList.hostID(0), members: { [] })
     post = Post(mailer: mail, site: "", brand: options.brand, clock: bed.loop.clock, logger: .silent)
     options.post = post
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     service = BillingService(
       session: QuorumSession(session: Session(runner: bed.runner, principal: .anonymous)), options: options,
-      world: bed.loop.world, bearerTokens: nil, holder: "a")
+      world: bed.loop.world, bearerTokens: nil)
     bed.provider.deliver = { _, _ in }
   }
 

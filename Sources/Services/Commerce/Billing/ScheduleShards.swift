@@ -1,0 +1,73 @@
+// How the schedule is divided: into as many shards as the cluster has had nodes, and at least 16.
+//
+// The count is stored before a shard is used, and never falls, so no row is left in a shard that nobody reads. An
+// account's row stays where it is, and its next row goes to a shard of the new count.
+
+import Base
+import Query
+import Web
+
+/// Loop-bound.
+final class ScheduleShards {
+  static let table = ServiceTable(
+    "marquee_strong.billing_shard_count",
+    "How many shards billing_due has, in one row (scope is 'all'). Without the row it has 16. It must never fall.",
+    "(scope TEXT PRIMARY KEY, shards INT)")
+  /// All that releases below feature level 4 read.
+  private static let minCount = 16
+
+  /// As far as this node knows.
+  private(set) var count = minCount
+  private let session: StrongSession
+  private let hostID: UUID
+  private let members: () -> [ClusterMember]
+  private let featureLevel: () -> FeatureLevel
+
+  init(
+    session: StrongSession, hostID: UUID, members: @escaping () -> [ClusterMember],
+    featureLevel: @escaping () -> FeatureLevel
+  ) {
+    self.session = session
+    self.hostID = hostID
+    self.members = members
+    self.featureLevel = featureLevel
+  }
+
+  var spansDatacenters: Bool { Set(members().map(\.datacenter)).count > 1 }
+
+  func shard(of account: UUID) -> Int { Int((account.high ^ account.low) % UInt64(count)) }
+
+  /// The shards that this node works on. They are dealt to the members in the order of their host IDs, and those of a
+  /// member that is down go to the next live one.
+  func owned(in round: JobRound) -> [Int] {
+    // Older releases go by the token ring, and all nodes must use the same rule.
+    guard featureLevel() >= .four else { return (0..<count).filter { round.owns(Int32($0)) } }
+    let ordered = members().sorted { $0.hostID < $1.hostID }
+    guard var position = ordered.firstIndex(where: { $0.hostID == hostID }) else { return [] }
+    var shards: [Int] = []
+    repeat {
+      shards += stride(from: position, to: count, by: ordered.count)
+      position = (position + ordered.count - 1) % ordered.count
+    } while !ordered[position].isLive && ordered[position].hostID != hostID
+    return shards
+  }
+
+  var job: BackgroundJob {
+    BackgroundJob("billing_shard_count", every: .seconds(10)) { _ in try await self.follow() }
+  }
+
+  /// Reads the count, and raises it if the cluster has grown.
+  private func follow() async throws {
+    let select = SimpleStatement("SELECT shards FROM marquee_strong.billing_shard_count WHERE scope = 'all'", [])
+    guard featureLevel() >= .four, let rows = try await session.readCommittedIfCreated(select) else { return }
+    let stored: Int? = try rows.first?.optional("shards")
+    count = max(count, stored ?? 0)
+    // After a restore the stored count may be lower than the one that this node has used.
+    let wanted = max(count, members().count)
+    guard wanted > (stored ?? Self.minCount) else { return }
+    let isRaised = try await session.settle(
+      "UPDATE marquee_strong.billing_shard_count SET shards = ? WHERE scope = 'all' IF shards = ?",
+      [.int(wanted), .int(stored.map(Int64.init))])
+    if isRaised { count = wanted }
+  }
+}
