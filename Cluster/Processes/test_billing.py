@@ -73,10 +73,24 @@ def test_a_plan_is_paid_for_and_reaches_what_plays(directory):
         expect(firsts == list(range(1, len(firsts) + 1)), firsts)
         expect(ask(2, "POST", "/account/erasure", {"password": PASSWORD}, token)[0] == 204, "she cannot leave")
         expect("sums to GBP 0.00" in audit_at_rest(cluster), "the ledger does not sum to zero")
+        parts_add_up(cluster)
         row = f"WHERE user_id = {events[0]['account']} AND kind = 'entry' AND n = 2"
         cqlsh(1, "-e", f"DELETE FROM marquee_strong.billing {row} IF EXISTS")
         found = cluster.run("billing", "audit", "--node", address(2))
         expect(found.returncode == 1 and "DISCREPANCY" in found.stdout, found)
+
+
+def parts_add_up(cluster):
+    def read(*words):
+        return json.loads(cluster.marquee("billing", *words, "--json", "--node", address(1)))
+
+    parts = [("--part", f"{number}/2", "--parallel", str(3 * number)) for number in (1, 2)]
+    expect(sorted(read("audit", *part)["accounts"] for part in parts) == [0, 1], "the parts overlap")
+    statement = ("statement", "2020-01-01", "2100-01-01")
+    whole = read(*statement)["accounts"]
+    expect(whole and [line for part in parts for line in read(*statement, *part)["accounts"]] == whole, whole)
+    refused = cluster.run("billing", "audit", "--part", "3/2", "--node", address(1))
+    expect(refused.returncode == 64 and "--part must be K/N" in refused.stderr, refused)
 
 
 def reaches_streams(cluster, token):

@@ -260,12 +260,7 @@ final class BillingWorkload: Workload {
       runner.fail("gift \(code) was redeemed by \(numbers.sorted())")
     }
     await client.converge(within: .seconds(1500)) {
-      audit = try? await BooksAudit { statement, isSerial in
-        let rows = await client.read(
-          statement, [], level: isSerial ? .serial : .quorum, pageSize: 500, attempts: 5)?.rows
-        guard let rows else { throw CancellationError() }
-        return try rows.map { try JSON(parsing: text($0, 0) ?? "") }
-      }
+      audit = await client.auditLedger(through: client.anyNode, parallelism: 3)
       // What is astray does not mend.
       audit?.problems.forEach(runner.fail)
       guard let audit else { return ["the audit is not answered"] }

@@ -61,14 +61,15 @@ extension Command {
         return CommandResult(gift, GiftCode(response: gift).code)
       },
       .remote(
-        ["billing", "audit"], "Checks the whole ledger for discrepancies.", options: cqlLogin,
+        ["billing", "audit"], "Checks the whole ledger for discrepancies.",
+        options: LedgerScanOptions.rules + cqlLogin,
         notes:
           "Reads the billing tables over CQL, and is safe while billing is running. Exits with 1 if it finds a"
           + " discrepancy; operations in progress are only listed.",
         audit),
       .remote(
         ["billing", "statement"], "Shows the ledger's balances for a period.", positions: ["FROM", "UNTIL"],
-        options: cqlLogin,
+        options: LedgerScanOptions.rules + cqlLogin,
         notes:
           "FROM and UNTIL are days such as 2026-12-01; UNTIL is exclusive. Debits are positive and revenue is"
           + " negative. Revenue is recognized daily. Reads the billing tables over CQL.",
@@ -137,24 +138,22 @@ extension Command {
 
   // MARK: Over CQL
 
-  /// Reads the rows of a `SELECT JSON`, page by page.
-  private typealias ReadRows = (String, _ isSerial: Bool, _ take: (JSON) -> Void) async throws -> Void
-
   /// If the node says that the services use an external store, that one is read with the same login.
-  private static func overCQL<Value>(_ arguments: Arguments, _ body: @escaping (ReadRows) async throws -> Value) throws
-    -> Value
-  {
+  private static func overCQL<Value>(
+    _ arguments: Arguments, _ options: LedgerScanOptions, _ body: @escaping (TokenScan) async throws -> Value
+  ) throws -> Value {
     let settings = try ConnectionSettings(arguments)
     var connection = try settings.connection(to: .cql)
     if let store = (try? read(StoreReport.path, arguments) { StoreReport(response: $0) })?.liveEndpoint {
       Console.error("reading the external store at \(store)\n")
       connection.endpoint = store
     }
-    return try overCQL(connection, settings.cqlCredentials(), body)
+    return try overCQL(connection, settings.cqlCredentials(), options, body)
   }
 
   private static func overCQL<Value>(
-    _ connection: Connection, _ credentials: PlainCredentials?, _ body: @escaping (ReadRows) async throws -> Value
+    _ connection: Connection, _ credentials: PlainCredentials?, _ options: LedgerScanOptions,
+    _ body: @escaping (TokenScan) async throws -> Value
   ) throws -> Value {
     try Connection.runCQL([connection]) { world in
       let session = CQLSession(connection.endpoint, world: world, credentials: credentials)
@@ -163,27 +162,26 @@ extension Command {
         "SELECT peer FROM system.peers", QueryParameters(consistency: Consistency.one.rawValue))
       // A single node has no quorum of three copies, and needs none.
       let plain: Consistency = peers.isEmpty ? .one : .quorum
-      return try await body { statement, isSerial, take in
+      let scan = TokenScan(parallelism: options.parallelism, part: options.part) {
+        _ = await world.spawner.concurrently($0)
+      } read: { statement, isSerial, take in
         var parameters = QueryParameters(
           consistency: (isSerial ? .serial : plain).rawValue, pageSize: 1000)
         repeat {
           guard case .rows(let page) = try await session.ask(.query(statement, parameters)) else { return }
-          for row in page.rows { take(try JSON(parsing: (row.first ?? nil) ?? [])) }
+          try await take(page.rows.map { try JSON(parsing: ($0.first ?? nil) ?? []) })
           parameters.pagingState = page.pagingState
         } while parameters.pagingState != nil
       }
+      return try await body(scan)
     }
   }
 
   private static func audit(_ arguments: Arguments) throws -> CommandResult {
-    let audit = try overCQL(arguments) { read in
-      try await BooksAudit { statement, isSerial in
-        var rows: [JSON] = []
-        try await read(statement, isSerial) { rows.append($0) }
-        return rows
-      }
-    }
-    var lines = [
+    let options = try LedgerScanOptions(arguments)
+    let audit = try overCQL(arguments, options) { try await BooksAudit.run($0) }
+    var lines = options.headings
+    lines += [
       "\(audit.accounts) accounts, \(audit.documents) documents, \(audit.payments) payments, \(audit.entries) entries",
       "\(audit.confirmed) payments were compared with the test provider's records",
     ]
@@ -192,14 +190,15 @@ extension Command {
     }
     lines += sums.map { "the ledger sums to \(Currency.text($0.sum, in: $0.currency))" }
     lines += audit.underWay.prefix(5).map { "in progress: \($0)" }
-    if audit.underWay.count > 5 { lines.append("and \(audit.underWay.count - 5) more in progress") }
-    lines += audit.problems.prefix(1000).map { "DISCREPANCY: \($0)" }
-    lines.append(audit.problems.isEmpty ? "no discrepancies" : "discrepancies: \(audit.problems.count)")
+    if audit.inProgress.count > 5 { lines.append("and \(audit.inProgress.count - 5) more in progress") }
+    lines += audit.problems.map { "DISCREPANCY: \($0)" }
+    lines.append(audit.problems.isEmpty ? "no discrepancies" : "discrepancies: \(audit.discrepancies.count)")
     let json = JSON.object([
       "accounts": .count(audit.accounts), "documents": .count(audit.documents), "payments": .count(audit.payments),
       "entries": .count(audit.entries), "confirmed_payments": .count(audit.confirmed),
       "sums": .array(sums.map { .object(["currency": .string($0.currency), "sum": .integer($0.sum)]) }),
       "in_progress": .strings(audit.underWay), "discrepancies": .strings(audit.problems),
+      "in_progress_count": .count(audit.inProgress.count), "discrepancy_count": .count(audit.discrepancies.count),
     ])
     return CommandResult(json, lines: lines, status: audit.problems.isEmpty ? 0 : 1)
   }
@@ -208,11 +207,16 @@ extension Command {
     guard let from = Day(arguments.words[0].json), let until = Day(arguments.words[1].json), from < until else {
       throw UsageFailure(message: "FROM and UNTIL must be days such as 2026-12-01 and 2027-01-01, the earlier first")
     }
-    let statement = try overCQL(arguments) { read in
+    let options = try LedgerScanOptions(arguments)
+    let statement = try overCQL(arguments, options) { scan in
       var statement = Statement(from: from, until: until)
-      try await read(BillingService.selectEntries, false) {
-        row in
-        if let entry = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Entry($0) }) { statement.add(entry) }
+      try await scan.each(scan.conditions(on: "user_id")) { range in
+        try await scan.read(BillingService.selectEntries(in: range), false) { rows in
+          for row in rows {
+            guard let entry = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Entry($0) }) else { continue }
+            statement.add(entry)
+          }
+        }
       }
       return statement
     }
@@ -236,6 +240,7 @@ extension Command {
       }
     }
     return CommandResult(
-      .object(["from": from.json, "until": until.json, "accounts": .array(accounts)]), lines: TextTable.lines(rows))
+      .object(["from": from.json, "until": until.json, "accounts": .array(accounts)]),
+      lines: options.headings + TextTable.lines(rows))
   }
 }

@@ -287,6 +287,9 @@ extension BillingStore {
 }
 
 extension BillingService {
-  /// For a CQL client: every ledger entry of every account, as JSON in the field `body`.
-  public static let selectEntries = "SELECT JSON body FROM marquee_strong.billing WHERE kind = 'entry' ALLOW FILTERING"
+  /// For a CQL client: every ledger entry of some accounts, as JSON in the field `body`.
+  /// - Parameter range: a condition on `token(user_id)`.
+  public static func selectEntries(in range: String) -> String {
+    "SELECT JSON body FROM marquee_strong.billing WHERE \(range) AND kind = 'entry' ALLOW FILTERING"
+  }
 }

@@ -274,19 +274,19 @@ final class BillingBed {
     bed.rows("SELECT subscription FROM marquee.users WHERE user_id = \(Self.id(person))").joined()
   }
 
-  func audit() throws -> BooksAudit {
+  func audit(parallelism: Int = 3, part: TokenScan.Part = .whole, pageRows: Int = 5000) throws -> BooksAudit {
     let session = Session(runner: providerRunner, principal: .anonymous)
-    return try loop.run {
-      try await BooksAudit { statement, _ in
-        var (options, all) = (SessionOptions(pageSize: 5000), [JSON]())
-        repeat {
-          let rows = try await session.execute(statement, options: options)
-          all += try rows.map { try JSON(parsing: $0.required("[json]") as String) }
-          options.pagingState = rows.pagingState
-        } while options.pagingState != nil
-        return all
-      }
+    let scan = TokenScan(parallelism: parallelism, part: part) {
+      _ = await self.loop.world.spawner.concurrently($0)
+    } read: { statement, _, take in
+      var options = SessionOptions(pageSize: pageRows)
+      repeat {
+        let rows = try await session.execute(statement, options: options)
+        try await take(rows.map { try JSON(parsing: $0.required("[json]") as String) })
+        options.pagingState = rows.pagingState
+      } while options.pagingState != nil
     }
+    return try loop.run { try await BooksAudit.run(scan) }
   }
 
   /// - Returns: the ledger's balances, without those of zero.
