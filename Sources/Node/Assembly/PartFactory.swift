@@ -40,12 +40,21 @@ final class PartFactory {
 
   // MARK: Storage
 
+  private func watchKeptWrites() -> () -> Bool {
+    var hasHints: (() -> Bool)?
+    return {
+      // The store opens before the node is assembled.
+      guard let node = self.node else { return true }
+      hasHints = hasHints ?? node.hints.watchBacklog()
+      return hasHints?() == true || node.writeLog.spool.holdsErased
+    }
+  }
+
   func openStore(onFatal: @escaping (StorageFailure) -> Void) throws(NodeStartFailure) -> NodeIdentity {
     logStorageTrouble()
     let owner = StoreOwner(
       table: { self.node?.metadata.snapshot.schema.table(incarnation: $0) },
-      keepsForOthers: { self.node.map { $0.hints.count() > 0 || $0.writeLog.spool.holdsErased } ?? true },
-      onGaps: rebuild, onFatal: onFatal)
+      watchKeptWrites: watchKeptWrites, onGaps: rebuild, onFatal: onFatal)
     do throws(StorageFailure) { try store.open(for: owner) } catch { throw .storage(error) }
     do throws(IdentityFailure) {
       return try NodeIdentity(

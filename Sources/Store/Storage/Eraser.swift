@@ -1,8 +1,9 @@
 // Removes what a deletion hides of a partition from this node's files. Other dead data leaves them only when enough of
 // a table is dead to make it worth rewriting.
 //
-// The partition is merged, and the files that hold its keys are rewritten. At the end, so are the files of the local
-// records, because a hint may have held a copy. Each erasure's progress is a local record, so it survives a restart.
+// The partition is merged, and the files that hold its keys or its Paxos state are rewritten. At the end, so are the
+// files of hints, batches and the backup's log, which may have held a copy. Other partitions' Paxos state is left
+// alone, because it grows with the node. Each erasure's progress is a local record, so it survives a restart.
 
 import Base
 import Data
@@ -12,9 +13,23 @@ import World
 public final class Eraser {
   static let recordPrefix = Array("erase/".utf8)
 
+  /// The keys of Paxos state continue with the incarnation and the token. Every other local record that can hold a
+  /// row's values must sort before them.
+  public static let paxosStatePrefix = Array("paxos/state/".utf8)
+  private static let copies = KeySpan(
+    start: [StorageKey.localNamespace], end: [StorageKey.localNamespace] + paxosStatePrefix)
+  private static let pageRecords = 1000
+
   /// How far a partition is.
   private enum Progress: UInt8 {
-    case deleted, merged, rewritten
+    case deleted, merged, rewritten, paxosStateRewritten
+  }
+
+  /// Erasures that share the last rewrite.
+  private struct Group {
+    var keys: [[UInt8]]
+    /// Whether the node still has any of the writes that it kept for others when the group was formed.
+    let isHeldUp: () -> Bool
   }
 
   /// Unlike the `Rewriter`'s, it never waits behind another, and it ends only when the old files are gone.
@@ -25,7 +40,7 @@ public final class Eraser {
       case deletingFiles
     }
 
-    let prefix: [UInt8]
+    let span: KeySpan
     var stage = Stage.waiting
   }
 
@@ -33,6 +48,8 @@ public final class Eraser {
   private(set) var isWaiting = false
   private unowned let store: Store
   private var mayHaveRecords = false
+  private var mayHaveUnfinished = false
+  private var group: Group?
   private var timer: TimerToken?
   private var rewrite: Rewrite?
   private var database: Database { store.database }
@@ -45,11 +62,14 @@ public final class Eraser {
     StorageKey.appendPartition(incarnation: incarnation, partition, to: &key)
     store.putGathered(key, [Progress.deleted.rawValue])
     mayHaveRecords = true
+    mayHaveUnfinished = true
+    group?.keys.removeAll { $0 == key }
     start()
   }
 
   func load() throws(StorageFailure) {
     mayHaveRecords = try !store.scanLocal(prefix: Self.recordPrefix, limit: 1).isEmpty
+    mayHaveUnfinished = mayHaveRecords
   }
 
   func start() {
@@ -80,46 +100,76 @@ public final class Eraser {
   private func advance() throws(StorageFailure) -> Bool {
     guard mayHaveRecords else { return true }
     if database.isCompacting || database.pressure != .none { return false }
-    let records = try store.scanLocal(prefix: Self.recordPrefix, limit: 1000)
-    mayHaveRecords = !records.isEmpty
-    if let record = records.first(where: { $0.value != [Progress.rewritten.rawValue] }) {
-      let partition = Array(record.key.dropFirst(Self.recordPrefix.count))
-      if record.value == [Progress.deleted.rawValue] {
-        // Merging would make distrusted entries look new, so it waits until they are discarded or trusted again.
-        guard try isTrusted(partition) else { return true }
-        // The merge deletes the keys that it reads, so none of them may be overwritten in its batch.
-        store.commit()
-        guard database.pendingOperations == 0 else { return false }
-        _ = store.beginSequences(of: StorageKey.incarnation(of: partition))
-        try merge(partition)
-        try store.putLocal(record.key, [Progress.merged.rawValue])
-      } else if isRewritten(partition, isLast: false) {
-        try store.putLocal(record.key, [Progress.rewritten.rawValue])
-      }
-      return false
+    // Scans do not see the pending batch. And a merge deletes the keys that it reads, so its batch must overwrite none.
+    store.commit()
+    guard database.pendingOperations == 0 else { return false }
+    if let record = try firstUnfinished() { return try advance(record.key, from: record.value) }
+    if group == nil {
+      let keys = try store.scanLocal(prefix: Self.recordPrefix, limit: Self.pageRecords).map(\.key)
+      mayHaveRecords = !keys.isEmpty
+      if mayHaveRecords { group = Group(keys: keys, isHeldUp: store.owner.watchKeptWrites()) }
     }
-    guard !records.isEmpty, !store.owner.keepsForOthers() else { return true }
-    if isRewritten([StorageKey.localNamespace], isLast: true) {
-      for record in records { try store.deleteLocal(record.key) }
-      store.counters.erasures += UInt64(records.count)
+    guard let group, !group.isHeldUp() else { return true }
+    if isRewritten(Self.copies, isLast: true) {
+      for key in group.keys { try store.deleteLocal(key) }
+      store.counters.erasures += UInt64(group.keys.count)
+      self.group = nil
     }
     return false
   }
 
-  /// Starts the next stage of rewriting the files of the keys that begin with `prefix`.
+  /// The first erasure that has more to do than the last rewrite.
+  private func firstUnfinished() throws(StorageFailure) -> (key: [UInt8], value: [UInt8])? {
+    var last: [UInt8]?
+    while mayHaveUnfinished {
+      let page = try store.scanLocal(prefix: Self.recordPrefix, after: last, limit: Self.pageRecords)
+      if let record = page.first(where: { $0.value != [Progress.paxosStateRewritten.rawValue] }) { return record }
+      last = page.last?.key
+      mayHaveUnfinished = last != nil
+    }
+    return nil
+  }
+
+  /// - Returns: whether there is nothing to do now.
+  private func advance(_ key: [UInt8], from progress: [UInt8]) throws(StorageFailure) -> Bool {
+    let partition = Array(key.dropFirst(Self.recordPrefix.count))
+    switch progress.first.flatMap(Progress.init) {
+    case .deleted:
+      // Merging would make distrusted entries look new, so it waits until they are discarded or trusted again.
+      guard try isTrusted(partition) else { return true }
+      _ = store.beginSequences(of: StorageKey.incarnation(of: partition))
+      try merge(partition)
+      try store.putLocal(key, [Progress.merged.rawValue])
+    case .rewritten:
+      guard isRewritten(try Self.paxosState(of: partition), isLast: false) else { break }
+      try store.putLocal(key, [Progress.paxosStateRewritten.rawValue])
+    default:
+      guard isRewritten(KeySpan(prefix: partition), isLast: false) else { break }
+      try store.putLocal(key, [Progress.rewritten.rawValue])
+    }
+    return false
+  }
+
+  private static func paxosState(of partition: [UInt8]) throws(StorageFailure) -> KeySpan {
+    var prefix = [StorageKey.localNamespace] + paxosStatePrefix
+    StorageKey.append(StorageKey.incarnation(of: partition), to: &prefix)
+    StorageKey.append(UInt64(bitPattern: try StorageKey.decodePartition(partition + [0]).key.token), to: &prefix)
+    return KeySpan(prefix: prefix)
+  }
+
+  /// Starts the next stage of rewriting the files of a span.
   /// - Parameter isLast: whether to delete the replaced files afterwards, also those of earlier rewrites.
   /// - Returns: whether all stages are done.
-  private func isRewritten(_ prefix: [UInt8], isLast: Bool) -> Bool {
+  private func isRewritten(_ span: KeySpan, isLast: Bool) -> Bool {
     // The compaction runs on another thread, and would keep what a pending deletion has not removed yet.
-    store.commit()
     guard database.pendingOperations == 0, store.broken == nil else { return false }
-    if rewrite?.prefix != prefix { rewrite = Rewrite(prefix: prefix) }
+    if rewrite?.span != span { rewrite = Rewrite(span: span) }
     switch rewrite?.stage {
     case .waiting:
       store.rewriter.flushMemtable()
       rewrite?.stage = .flushing
     case .flushing:
-      if store.rewriter.rewriteFiles(of: KeySpan(prefix: prefix)) { rewrite?.stage = .rewriting }
+      if store.rewriter.rewriteFiles(of: span) { rewrite?.stage = .rewriting }
     case .rewriting where isLast:
       store.rewriter.flushMemtable()
       rewrite?.stage = .deletingFiles

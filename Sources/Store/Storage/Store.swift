@@ -25,26 +25,27 @@ public enum WriteAdmission: Equatable, Sendable {
 public struct StoreOwner {
   /// Whose rows an incarnation has. Compaction sets aside what does not fit the table.
   let table: (_ incarnation: UInt32) -> Table?
-  /// Whether the node keeps writes for other nodes. An erasure does not end meanwhile.
-  let keepsForOthers: () -> Bool
+  /// Returns a test of whether the node still has any of the writes that it now keeps for other nodes. An erasure does
+  /// not end meanwhile.
+  let watchKeptWrites: () -> () -> Bool
   /// Rows or records were quarantined while the store was open.
   let onGaps: () -> Void
   /// A sync failed, or the store needs an operator: the node has to stop.
   let onFatal: (StorageFailure) -> Void
 
   public init(
-    table: @escaping (UInt32) -> Table?, keepsForOthers: @escaping () -> Bool, onGaps: @escaping () -> Void,
+    table: @escaping (UInt32) -> Table?, watchKeptWrites: @escaping () -> () -> Bool, onGaps: @escaping () -> Void,
     onFatal: @escaping (StorageFailure) -> Void
   ) {
     self.table = table
-    self.keepsForOthers = keepsForOthers
+    self.watchKeptWrites = watchKeptWrites
     self.onGaps = onGaps
     self.onFatal = onFatal
   }
 
   /// For a store without a node.
   public static var nobody: StoreOwner {
-    StoreOwner(table: { _ in nil }, keepsForOthers: { false }, onGaps: {}, onFatal: { _ in })
+    StoreOwner(table: { _ in nil }, watchKeptWrites: { { false } }, onGaps: {}, onFatal: { _ in })
   }
 }
 

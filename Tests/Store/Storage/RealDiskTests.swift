@@ -115,12 +115,18 @@ import Testing
       defer { fclose(file) }
       var bytes = [UInt8](repeating: 0, count: 8 << 20)
       let count = fread(&bytes, 1, bytes.count, file)
-      // No library's search is quick without optimisation.
-      let first = text.utf8.first
-      let isHere = bytes.withUnsafeBufferPointer { bytes in
-        (0..<max(0, count - text.utf8.count)).contains {
-          bytes[$0] == first && bytes[$0..<($0 + text.utf8.count)].elementsEqual(text.utf8)
+      // No Swift search is quick without optimisation.
+      let wanted = Array(text.utf8)
+      let isHere = bytes.withUnsafeBytes { bytes in
+        guard let base = bytes.baseAddress else { return false }
+        var offset = 0
+        while offset + wanted.count <= count,
+          let found = memchr(base + offset, Int32(wanted[0]), count - wanted.count - offset + 1)
+        {
+          if memcmp(found, wanted, wanted.count) == 0 { return true }
+          offset = UnsafeRawPointer(found) - base + 1
         }
+        return false
       }
       if isHere { found.append(name) }
     }
@@ -173,7 +179,8 @@ import Testing
       try store.close()
       store = make(path)
       var isKept = true
-      try store.open(for: StoreOwner(table: { _ in nil }, keepsForOthers: { isKept }, onGaps: {}, onFatal: { _ in }))
+      try store.open(
+        for: StoreOwner(table: { _ in nil }, watchKeptWrites: { { isKept } }, onGaps: {}, onFatal: { _ in }))
       func maintain(until isDone: (_ isPassDone: Bool) -> Bool) {
         for _ in 0..<2_000_000 {
           let isPassDone = takeStep(store)
@@ -195,6 +202,66 @@ import Testing
       let left = try store.read(readPartition(partitionKey(5))).partitions
       #expect(left == [Partition(key: partitionKey(5), entries: [.partitionDeletion(deletion)])])
       #expect(try store.read(readRange()).partitions.count == Set((0..<40).map(partitionKey)).count)
+      try store.close()
+    }
+  }
+
+  /// The sizes of the SSTables, by name.
+  private func tables(in path: String) -> [String: Int] {
+    guard let directory = opendir(path) else { return [:] }
+    defer { closedir(directory) }
+    var sizes: [String: Int] = [:]
+    while let entry = readdir(directory) {
+      let name = withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+      var status = stat()
+      if name.hasSuffix(".ldb"), stat("\(path)/\(name)", &status) == 0 { sizes[name] = status.st_size }
+    }
+    return sizes
+  }
+
+  /// LevelDB lets a file overlap up to 20 MB of the next level, so a smaller store would show nothing.
+  @Test func anErasureRewritesOnlyItsOwnPaxosState() throws {
+    let megabytes = 64
+    func stateKey(_ token: Int64) -> [UInt8] {
+      var writer = ByteWriter()
+      writer.append(Eraser.paxosStatePrefix)
+      writer.uint32(someIncarnation)
+      writer.int64(token)
+      writer.uint32(4)
+      return writer.take()
+    }
+    try withDirectory { path in
+      let text = "q7Zk2vXw9LmBt4Rd@example.org"
+      let key = PartitionKey(token: .min + 5, bytes: [5])
+      let store = make(path)
+      try store.open(for: .nobody)
+      func maintain(until isDone: () -> Bool) {
+        for _ in 0..<20_000_000 where !isDone() {
+          store.endTick()
+          takeStep(store)
+          sched_yield()
+        }
+      }
+      // As long as a block, so that compression finds nothing.
+      var random = SeededGenerator(seed: 3)
+      let filler = (0..<(64 << 10)).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+      for _ in 0..<16 * megabytes {
+        try store.putLocal(stateKey(Int64(truncatingIfNeeded: random.next())), filler)
+        store.commit(mayWait: true)
+      }
+      try store.putLocal(stateKey(key.token), Array(text.utf8))
+      try store.write(mutation(key, [.row(clustering: [], liveRow(text, at: 2))]))
+      let job = store.compactor.compact(incarnations: [someIncarnation], includesRecords: true)
+      maintain { job.openParts == 0 }
+      let before = tables(in: path)
+      try store.putLocal(stateKey(key.token), [])
+      try store.apply(mutation(key, [.partitionDeletion(deletion(at: 3))]))
+      store.eraser.erase(key, incarnation: someIncarnation)
+      maintain { store.counters.erasures == 1 }
+      let rewritten = tables(in: path).filter { before[$0.key] == nil }.values.reduce(0, +)
+      #expect(store.counters.erasures == 1 && before.values.reduce(0, +) > megabytes << 20)
+      #expect(rewritten < (megabytes / 2) << 20)
+      #expect(files(in: path, with: text) == [])
       try store.close()
     }
   }

@@ -30,7 +30,7 @@ final class Machine {
     store.onSettled = { [unowned self] ticket, failure in settled[ticket] = .some(failure) }
     try store.open(
       for: StoreOwner(
-        table: { [unowned self] in tables[$0] }, keepsForOthers: { false }, onGaps: {},
+        table: { [unowned self] in tables[$0] }, watchKeptWrites: { { false } }, onGaps: {},
         onFatal: { [unowned self] in fatal = $0 }))
   }
 

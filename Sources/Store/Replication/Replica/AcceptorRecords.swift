@@ -14,7 +14,7 @@ final class AcceptorRecords {
     var partition: PartitionKey?
   }
 
-  private static let prefix = Array("paxos/state/".utf8)
+  private static let prefix = Eraser.paxosStatePrefix
   private static let promiseKey = Array("paxos/promise".utf8)
   /// A record's key has no room for the longest of a partition's. These are told apart by token, length and beginning.
   private static let maxKeyBytes = 60_000

@@ -161,6 +161,15 @@ public final class HintStore {
     host.map { hosts[$0]?.count ?? 0 } ?? hosts.values.reduce(0) { $0 + $1.count }
   }
 
+  /// Returns a test of whether any of the hints that wait now may still be here. Hints for other hosts do not count.
+  public func watchBacklog() -> () -> Bool {
+    var waiting = hosts.keys.filter { count(for: $0) > 0 }
+    return { [weak self] in
+      waiting.removeAll { self?.count(for: $0) == 0 }
+      return !waiting.isEmpty
+    }
+  }
+
   /// When the oldest hint that waits for a host was stored, in seconds since 1970; nil if none waits.
   public func oldestSeconds(for host: UUID) -> Int64? {
     count(for: host) > 0 ? hosts[host]?.oldestSeconds ?? clock.wallSeconds : nil

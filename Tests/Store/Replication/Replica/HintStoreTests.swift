@@ -98,6 +98,19 @@ private final class HintBed {
 }
 
 @Suite struct HintStoreTests {
+  /// In a large cluster some node is always down, and an erasure must not wait for all of them in turn.
+  @Test func aBacklogEndsThoughAnotherHostHasHintsByThen() throws {
+    let bed = try HintBed()
+    bed.keep(1)
+    bed.commit()
+    let isLeft = bed.hints.watchBacklog()
+    bed.keep(2, for: UUID(high: 8, low: 8))
+    bed.commit()
+    #expect(isLeft())
+    bed.handOver()
+    #expect(!isLeft() && bed.hints.count() == 1)
+  }
+
   private func unthrottled() -> HintStore.Configuration {
     var configuration = HintStore.Configuration()
     configuration.maxBytesPerSecond = 0
