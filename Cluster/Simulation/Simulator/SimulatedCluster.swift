@@ -24,6 +24,8 @@ public final class SimulatedCluster {
   /// Nil without continuous backup.
   var baseBackupIntervalSeconds: Int?
   var secret: [UInt8] = []
+  /// False for a run that measures: its stores have the options of a real node.
+  var stressesStorage = true
   /// The nodes'.
   var log = Logger.silent
 
@@ -56,6 +58,7 @@ public final class SimulatedCluster {
   /// Small, so that flushes and compactions happen within a run.
   var storeOptions: StoreOptions {
     var options = StoreOptions()
+    guard stressesStorage else { return options }
     options.database.writeBufferBytes = 64 << 10
     options.database.blockCacheBytes = 256 << 10
     (options.scrubInterval, options.scrubPause) = (.milliseconds(200), .seconds(3))

@@ -11,6 +11,8 @@ public final class SimulatedNetwork {
   /// How long a piece of bytes is under way, nanoseconds.
   public var minDelay: Int64 = 50_000
   var maxDelay: Int64 = 2_000_000
+  /// A fixed addition to it, in nanoseconds.
+  var distance: (Link) -> Int64 = { _ in 0 }
   /// More of it on slow links, nanoseconds at most.
   private var slowness: [Link: Int64] = [:]
   /// One send in so many breaks the connection.
@@ -33,7 +35,7 @@ public final class SimulatedNetwork {
 
   func delay(_ link: Link) -> Int64 {
     let more = slowness[link].map { Int64(simulation.random.below(Int($0))) } ?? 0
-    return delay() + more
+    return delay() + more + distance(link)
   }
 
   func ephemeralPort() -> UInt16 {
@@ -104,7 +106,7 @@ public final class SimulatedNetwork {
     let there = Link(from: client.local.host, to: endpoint.host)
     let back = Link(from: endpoint.host, to: client.local.host)
     client.owner.schedule(after: timeout.wholeNanoseconds) { client.connectTimedOut() }
-    simulation.schedule(after: delay()) { [self] in
+    simulation.schedule(after: delay() + distance(there)) { [self] in
       pass(there) { [self] in
         guard let listener = listeners[endpoint], !listener.owner.isOver else {
           pass(back) { client.owner.perform { client.end(.refused(endpoint)) } }
@@ -117,7 +119,7 @@ public final class SimulatedNetwork {
             return
           }
           server.join(client, handler: handler)
-          simulation.schedule(after: delay()) { [self] in
+          simulation.schedule(after: delay() + distance(back)) { [self] in
             pass(back) { client.owner.perform { client.connected() } }
           }
           handler.opened(server)

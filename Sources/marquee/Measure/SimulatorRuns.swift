@@ -86,10 +86,14 @@ struct SimulatorRuns {
     // A run that traps leaves its seed behind.
     Console.out("seed \(seed.number) ")
     let log: ((String) -> Void)? = printsLog ? { Console.line($0) } : nil
-    let report =
-      seed.swarm.workloads == [OperatorRun.name]
-      ? OperatorRun(seed: seed.number, log: log).run()
-      : SimulationRun(seed: seed.number, swarm: seed.swarm, log: log).run()
+    let report: RunReport
+    switch seed.swarm.workloads {
+    case [OperatorRun.name]: report = OperatorRun(seed: seed.number, log: log).run()
+    case [DatacenterRun.name]:
+      let hasLength = seed.overrides.contains { $0.name == "--operations" }
+      report = DatacenterRun(seed: seed.number, renewals: hasLength ? seed.swarm.operations : nil, log: log).run()
+    default: report = SimulationRun(seed: seed.number, swarm: seed.swarm, log: log).run()
+    }
     Console.line(report.text)
     for problem in report.problems.prefix(10) { Console.line("  \(problem)") }
     if !report.problems.isEmpty {

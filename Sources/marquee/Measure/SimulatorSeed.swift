@@ -86,12 +86,13 @@ struct SimulatorSeed {
       add("--machine-size", "\(size)") { $0.useMachines(ofSize: size) }
     }
     if let list = arguments.text("--workloads") {
-      let all = WorkloadRunner.workloadNames + [OperatorRun.name]
+      let scenarios = [OperatorRun.name, DatacenterRun.name]
+      let all = WorkloadRunner.workloadNames + scenarios
       let names = try list.split(separator: ",").map(String.init).map { name in
         try known(name, "workload", all.contains(name) ? name : nil, all)
       }
-      guard names.count == 1 || !names.contains(OperatorRun.name) else {
-        throw UsageFailure(message: "the workload \(OperatorRun.name) runs alone: remove the others")
+      if names.count > 1, let scenario = names.first(where: scenarios.contains) {
+        throw UsageFailure(message: "the workload \(scenario) runs alone: remove the others")
       }
       add("--workloads", list) { $0.workloads = names }
     }
