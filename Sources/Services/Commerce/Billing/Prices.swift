@@ -62,12 +62,16 @@ final class Prices {
 
   func isPublished() async throws -> Bool { try await book().versions.count > (example == nil ? 0 : 1) }
 
-  /// - Parameter maxAge: after this long, one short read checks whether the cached book is still current.
-  func book(maxAge: Duration = .seconds(600)) async throws -> PriceBook {
+  /// - Parameters:
+  ///   - maxAge: after this long, one short read checks whether the cached book is still current.
+  ///   - maxReadAge: as `Session.sharing` takes it, for that read.
+  func book(maxAge: Duration = .seconds(600), maxReadAge: Duration = .zero) async throws -> PriceBook {
     let now = clock.now
     if let cached, now < cached.checkedAt + maxAge { return cached.book }
     let select = SimpleStatement("SELECT WRITETIME(body) AS written_at \(Self.rows)", [])
-    let stamps: [Int64] = try await session.readCommitted(select).map { try $0.required("written_at") }
+    let stamps: [Int64] = try await session.sharing(maxAge: maxReadAge).readCommitted(select).map {
+      try $0.required("written_at")
+    }
     var book = cached?.book ?? PriceBook([])
     if cached?.stamps != stamps { book = try await parse(published()) }
     cached = Cached(book: book, stamps: stamps, checkedAt: now)
@@ -82,7 +86,9 @@ final class Prices {
 
   /// Brings in what other nodes have published, so that no request has to check.
   var job: BackgroundJob {
-    BackgroundJob("billing_prices", every: .seconds(4)) { _ in _ = try await self.book(maxAge: .zero) }
+    BackgroundJob("billing_prices", every: .seconds(3)) { _ in
+      _ = try await self.book(maxAge: .zero, maxReadAge: .seconds(1.5))
+    }
   }
 
   private func parse(_ published: [Published]) throws -> PriceBook {
