@@ -133,7 +133,7 @@ def bad_commands(cluster, directory):
         ("new", {"--url": "new.example"}, "http://"),
         ("new", {"--url": "http://127.0.1.999"}, "--url: Expected"),
         ("new", {"--capacity": "much"}, "500M"),
-        ("new", {"--capacity": "17TiB"}, "--capacity: Expected"),
+        ("new", {"--capacity": "257TiB"}, "--capacity: Expected"),
         ("new", {"--fill-rate": "100MB"}, "bits per second"),
         ("new", {"--prefixes": "10.0.0.1/8"}, "host bits"),
         ("new", {"--fill-window": "2-14"}, "02:00-14:00"),
