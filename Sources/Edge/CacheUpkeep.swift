@@ -7,8 +7,9 @@ import World
 
 /// Loop-bound.
 final class CacheUpkeep {
-  /// Behind each chunk: 16 MiB a second, as a node scrubs.
-  private static let scrubPause = Duration.milliseconds(128)
+  /// Behind each chunk: 16 MiB a second, as a node scrubs. A large cache has shorter ones, which add up to `scrubTime`.
+  private static let maxScrubPause = Duration.milliseconds(128)
+  private static let scrubTime = Duration.seconds(30 * 86_400)
 
   /// What the registry allows, or less if the disk has less.
   private(set) var capacityBytes: Int64 = 0
@@ -30,11 +31,12 @@ final class CacheUpkeep {
 
   /// Takes up the lists of the last run, so that the planned files are protected before anything is evicted.
   func load() async {
+    if let registered = control.instructions?.capacityBytes { cache.store.prepare(for: registered) }
     for list in EdgeList.allCases {
       guard let bytes = try? await world.disk.contents(of: list.rawValue, maxBytes: EdgeList.maxBytes),
         EdgeList.version(of: bytes) == wantedVersion(of: list)
       else { continue }
-      take(list, bytes)
+      try? await take(list, bytes)
     }
   }
 
@@ -43,8 +45,8 @@ final class CacheUpkeep {
       let version = wantedVersion(of: list)
       guard !version.isEmpty, version != versions[list], let bytes = try await control.download(list, version: version)
       else { continue }
-      take(list, bytes)
-      await purge()
+      try await take(list, bytes)
+      try await purge()
       try await world.disk.replace(list.rawValue, with: bytes)
     }
   }
@@ -53,24 +55,32 @@ final class CacheUpkeep {
     (list == .plan ? control.instructions?.planVersion : control.instructions?.allowedVersion) ?? ""
   }
 
-  private func take(_ list: EdgeList, _ bytes: [UInt8]) {
-    versions[list] = EdgeList.version(of: bytes)
+  private func take(_ list: EdgeList, _ bytes: [UInt8]) async throws {
+    let version = EdgeList.version(of: bytes)
     switch list {
-    case .plan: plan = PlannedFiles.decoded(bytes)?.items ?? []
-    case .allowed: allowed = KeySet.decoded(bytes)?.keys
+    case .plan: plan = try await world.workers.run { PlannedFiles.decoded(bytes)?.items ?? [] }
+    case .allowed: allowed = try await world.workers.run { KeySet.decoded(bytes)?.keys }
     }
-    guard let version = versions[.plan] else { return }
-    let items = plan.filter { allowed?.contains($0.file.cacheKey) ?? true }
-    // A new title changes the allowed files, but not the plan.
-    let isSame = version == filler.planVersion && Set(items.map(\.file)) == Set(filler.plan.map(\.file))
-    if !isSame { filler.follow(items, version: version) }
+    if let planVersion = list == .plan ? version : versions[.plan] {
+      let changed = try await world.workers.run { [plan, allowed, old = filler.plan] in
+        let new = EdgePlan(plan, version: planVersion, allowed: allowed)
+        // A new title changes the allowed files, but not the plan.
+        return new.version == old.version && new.keys == old.keys ? nil : new
+      }
+      if let changed { filler.follow(changed) }
+    }
+    versions[list] = version
   }
 
   /// It runs regularly too, because a viewer with a valid pass can fetch a purged file again.
-  func purge() async {
-    for file in cache.store.allFiles where allowed?.contains(file.key) == false {
+  func purge() async throws {
+    guard let listed = allowed else { return }
+    let doomed = try await world.workers.run { [keys = cache.store.index.fileKeys] in
+      keys.filter { !listed.contains($0) }
+    }
+    for key in doomed where allowed?.contains(key) == false && cache.store.index.file(key) != nil {
       cache.health.purgedFiles += 1
-      await cache.store.remove(file.chunks)
+      await cache.store.removeFile(key)
     }
   }
 
@@ -78,15 +88,19 @@ final class CacheUpkeep {
     guard let registered = control.instructions?.capacityBytes else { return }
     let spareBytes = try await world.disk.space().spareBytes
     capacityBytes = max(0, min(registered, cache.bytesOnDisk + spareBytes))
-    await cache.store.resize(to: capacityBytes, plan: filler.plan)
+    cache.store.prepare(for: registered)
+    await cache.store.resize(to: capacityBytes)
   }
 
   /// Finds damage in chunks that nobody asks for, so that the next fill replaces them.
   func scrub() async throws {
-    for file in cache.store.allFiles {
-      for chunk in file.chunks where cache.holds(chunk) {
-        _ = try await cache.store.check(chunk, of: file)
-        try await world.spawner.sleep(Self.scrubPause)
+    let chunks = max(1, cache.store.index.usedBytes / Chunk.bytes)
+    let pause = min(Self.maxScrubPause, Self.scrubTime / chunks)
+    for key in cache.store.index.fileKeys {
+      guard let file = try await cache.store.file(key) else { continue }
+      for number in 0..<Chunk.count(in: file.sizeBytes) where cache.holds(Chunk(file: key, number: number)) {
+        _ = try await cache.store.check(Chunk(file: key, number: number), of: file)
+        try await world.spawner.sleep(pause)
       }
     }
   }

@@ -9,18 +9,14 @@ import EdgeAPI
 import Media
 import MediaStore
 
-struct Chunk: Hashable, Comparable {
+struct Chunk: Hashable {
   static let bytes = Int64(8 * BlockChecksums.blockBytes)
 
   /// The file's `cacheKey`.
   let file: UInt64
   let number: Int64
 
-  static func all(of file: UInt64, sizeBytes: Int64) -> [Chunk] {
-    (0..<(sizeBytes + bytes - 1) / bytes).map { Chunk(file: file, number: $0) }
-  }
-
-  static func < (a: Chunk, b: Chunk) -> Bool { (a.file, a.number) < (b.file, b.number) }
+  static func count(in sizeBytes: Int64) -> Int64 { (sizeBytes + bytes - 1) / bytes }
 
   /// Its bytes within a file of this size.
   func range(in sizeBytes: Int64) -> Range<Int64> { number * Self.bytes..<min(sizeBytes, (number + 1) * Self.bytes) }
@@ -28,6 +24,21 @@ struct Chunk: Hashable, Comparable {
 
 final class CachedFile {
   static let root = "cache"
+  /// The start of the stored checksums, which has the file's size.
+  static let headerBytes = 10
+
+  static func directory(of file: PublishedFile) -> String { "\(root)/\(file.sha256.prefix(2))/\(file.name)" }
+  static func checksumsPath(of file: PublishedFile) -> String { "\(directory(of: file))/checksums" }
+  static func path(of chunk: Chunk, of file: PublishedFile) -> String { "\(directory(of: file))/\(chunk.number)" }
+
+  /// A file's size, without reading all its checksums. Nil if they do not have the length that belongs to it.
+  static func sizeBytes(header: [UInt8], storedBytes: Int64) -> Int64? {
+    try? header.withReader { (reader: inout ByteReader) throws(DecodeError) -> Int64? in
+      let size = try reader.count(max: Int(BlockChecksums.maxFileBytes))
+      let blocks = (size + BlockChecksums.blockBytes - 1) / BlockChecksums.blockBytes
+      return storedBytes == header.count - reader.remaining + 8 * blocks + 8 ? Int64(size) : nil
+    }
+  }
 
   let published: PublishedFile
   let key: UInt64
@@ -47,8 +58,8 @@ final class CachedFile {
   }
 
   var sizeBytes: Int64 { checksums.sizeBytes }
-  var chunks: [Chunk] { Chunk.all(of: key, sizeBytes: sizeBytes) }
-  var directory: String { "\(Self.root)/\(published.sha256.prefix(2))/\(published.name)" }
+  /// About what it takes in memory.
+  var memoryBytes: Int64 { 256 + 8 * sizeBytes / Int64(BlockChecksums.blockBytes) }
 
   var storedChecksums: [UInt8] {
     let bytes = checksums.encoded
@@ -57,5 +68,5 @@ final class CachedFile {
 
   func chunk(at offset: Int64) -> Chunk { Chunk(file: key, number: offset / Chunk.bytes) }
   func range(of chunk: Chunk) -> Range<Int64> { chunk.range(in: sizeBytes) }
-  func path(of chunk: Chunk) -> String { "\(directory)/\(chunk.number)" }
+  func path(of chunk: Chunk) -> String { Self.path(of: chunk, of: published) }
 }

@@ -8,7 +8,6 @@ import Delivery
 import EdgeAPI
 import Media
 import MediaStore
-import Placement
 import World
 
 /// Loop-bound.
@@ -33,14 +32,16 @@ final class ChunkStore {
   private static let memoryCheckInterval = Duration.seconds(1)
   /// Each check holds one block in memory.
   private static let maxChecksAtOnce = 16
-  private static let checksumsName = "checksums"
+  /// Checksums take 32 MiB for each TiB, so only those of the files in use are in memory.
+  private static let maxChecksumBytes: Int64 = 128 << 20
+  private static let directoriesAtOnce = 8
 
   /// It has a chunk from the moment that its transfer begins.
-  private(set) var index = CacheIndex<Chunk>(capacityBytes: .max / 2)
+  private(set) var index = ChunkIndex()
   /// Rises whenever a chunk of the plan is lost.
   private(set) var lostPlannedChunks = 0
-  private var files: [UInt64: (file: CachedFile, chunks: Int)] = [:]
-  private var planned: Set<UInt64> = []
+  /// By `cacheKey`.
+  private var filesInUse = S3FIFO<UInt64, CachedFile>()
   private var open = BoundedCache<Chunk, OpenChunk>(capacity: maxOpenChunks)
   /// The files whose directory and checksums are on disk. It changes only in a file's turn.
   private var directories: Set<UInt64> = []
@@ -56,36 +57,79 @@ final class ChunkStore {
     checks = SharedWork(spawner: world.spawner)
   }
 
-  var allFiles: [CachedFile] { files.values.map(\.file) }
-
-  func file(_ published: PublishedFile) -> CachedFile? { files[published.cacheKey]?.file }
-
   /// Finds what an earlier run has left.
   func load() async throws {
     try await world.disk.makeDirectories(CachedFile.root)
     for group in try await world.disk.list(CachedFile.root) {
       let names = (try? await world.disk.list("\(CachedFile.root)/\(group)")) ?? []
       // Anything else is not the edge's to delete.
-      for name in names where PublishedFile(name: name) != nil {
-        let directory = "\(CachedFile.root)/\(group)/\(name)"
-        if await !load(name, in: directory) { try? await world.disk.remove(directory) }
+      let files = names.compactMap { PublishedFile(name: $0) }
+      _ = try await world.spawner.map(files, atOnce: Self.directoriesAtOnce) { [self] file in
+        let directory = "\(CachedFile.root)/\(group)/\(file.name)"
+        if await !load(file, in: directory) { try? await world.disk.remove(directory) }
       }
     }
   }
 
-  private func load(_ name: String, in directory: String) async -> Bool {
-    guard let published = PublishedFile(name: name), files[published.cacheKey] == nil,
-      let stored = try? await world.disk.contents(
-        of: "\(directory)/\(Self.checksumsName)", maxBytes: BlockChecksums.maxEncodedBytes),
-      let file = CachedFile(published, stored: stored), file.directory == directory,
-      let names = (try? await world.disk.list(directory)).map(Set.init)
+  private func load(_ file: PublishedFile, in directory: String) async -> Bool {
+    guard CachedFile.directory(of: file) == directory,
+      let checksums = try? await world.disk.open(CachedFile.checksumsPath(of: file), .read)
     else { return false }
-    let chunks = file.chunks.filter { names.contains("\($0.number)") }
-    guard !chunks.isEmpty else { return false }
-    files[file.key] = (file, chunks.count)
-    directories.insert(file.key)
-    for chunk in chunks { _ = index.insert(chunk, bytes: Int64(file.range(of: chunk).count), isProtected: false) }
+    defer { checksums.close() }
+    guard let header = try? await checksums.read(at: 0, count: CachedFile.headerBytes),
+      let size = CachedFile.sizeBytes(header: header, storedBytes: checksums.sizeBytes),
+      let names = try? await world.disk.list(directory),
+      index.restore(file, sizeBytes: size, numbers: names.lazy.compactMap { Int64($0) })
+    else { return false }
+    directories.insert(file.cacheKey)
     return true
+  }
+
+  // MARK: Files
+
+  /// A stored file whose checksums are in memory.
+  func fileInUse(_ key: UInt64) -> CachedFile? { filesInUse.get(key) }
+
+  /// A stored file, with its checksums.
+  /// - Returns: nil if no chunk of it is stored, or if its checksums were damaged or gone. It has no chunks then.
+  func file(_ key: UInt64) async throws -> CachedFile? {
+    if let known = fileInUse(key) { return known }
+    guard index.file(key) != nil else { return nil }
+    await fileTurns.wait(for: key)
+    let outcome = await readChecksums(of: key)
+    fileTurns.end(key)
+    switch outcome {
+    case .success(let file): return file
+    case .failure(.busy): throw DiskFailure.busy
+    case .failure:
+      await removeFile(key)
+      return nil
+    }
+  }
+
+  private func readChecksums(of key: UInt64) async -> Result<CachedFile?, DiskFailure> {
+    if let known = fileInUse(key) { return .success(known) }
+    guard let published = index.file(key), directories.contains(key) else { return .success(nil) }
+    let path = CachedFile.checksumsPath(of: published)
+    do throws(DiskFailure) {
+      let stored = try await world.disk.contents(of: path, maxBytes: BlockChecksums.maxEncodedBytes)
+      guard let size = index.sizeBytes(of: key) else { return .success(nil) }
+      if let file = stored.flatMap({ CachedFile(published, stored: $0) }), file.sizeBytes == size {
+        keepInUse(file)
+        return .success(file)
+      }
+      health.foundDamage(in: path)
+      return .failure(.notFound(path))
+    } catch {
+      if case .notFound = error {} else { health.diskFailed(error) }
+      return .failure(error)
+    }
+  }
+
+  private func keepInUse(_ file: CachedFile) {
+    guard filesInUse.peek(file.key) == nil else { return }
+    filesInUse.evict(downTo: Self.maxChecksumBytes - file.memoryBytes)
+    filesInUse.set(file.key, file, bytes: file.memoryBytes)
   }
 
   // MARK: Reading
@@ -96,7 +140,7 @@ final class ChunkStore {
   func trusted(_ chunk: Chunk) -> (any DiskFile)? {
     let now = world.clock.now
     guard let known = open.get(chunk), now - known.checkedAt < Self.maxTrust, let stamp = known.changeStamp,
-      known.file.changeStamp == stamp
+      known.file.changeStamp == stamp, index.contains(chunk)
     else { return nil }
     if now - known.seenInMemoryAt >= Self.memoryCheckInterval {
       guard known.file.isInMemory else { return nil }
@@ -135,7 +179,7 @@ final class ChunkStore {
       throw DiskFailure.busy
     } catch .notFound {
     } catch { health.diskFailed(error) }
-    await remove([chunk])
+    await remove(chunk)
     return nil
   }
 
@@ -143,16 +187,17 @@ final class ChunkStore {
 
   /// Evicts what a chunk needs space for, and creates its empty file. `finish` or `remove` must follow.
   func create(_ chunk: Chunk, of file: CachedFile) async throws -> any DiskFile {
-    files[file.key, default: (file, 0)].chunks += 1
-    let bytes = Int64(file.range(of: chunk).count)
-    let evicted = index.insert(chunk, bytes: bytes, isProtected: planned.contains(file.key))
+    open.remove(chunk)
+    keepInUse(file)
+    let evicted = index.insert(chunk, of: file.published, sizeBytes: file.sizeBytes)
+    let isKept = index.contains(chunk)
     await delete(evicted)
-    guard !evicted.contains(chunk) else { return try await createNameless() }
+    guard isKept else { return try await createNameless() }
     await fileTurns.wait(for: file.key)
     defer { fileTurns.end(file.key) }
     // Also for a known directory, which somebody may have deleted.
-    try await world.disk.makeDirectories(file.directory)
-    let checksumsPath = "\(file.directory)/\(Self.checksumsName)"
+    try await world.disk.makeDirectories(CachedFile.directory(of: file.published))
+    let checksumsPath = CachedFile.checksumsPath(of: file.published)
     if try await world.disk.status(checksumsPath) == nil || !directories.contains(file.key) {
       try await world.disk.remove(checksumsPath)
       try await world.disk.open(checksumsPath, .create).append(file.storedChecksums)
@@ -180,48 +225,46 @@ final class ChunkStore {
 
   // MARK: Removing
 
-  func remove(_ chunks: [Chunk]) async {
-    let present = chunks.filter { index.remove($0) }
-    lostPlannedChunks += present.count { planned.contains($0.file) }
-    await delete(present)
+  func remove(_ chunk: Chunk) async { await lose(index.remove(chunk)) }
+
+  func removeFile(_ key: UInt64) async { await lose(index.removeFile(key)) }
+
+  private func lose(_ removals: [ChunkIndex.Removal]) async {
+    lostPlannedChunks += removals.count { index.isPlanned($0.key) }
+    await delete(removals)
   }
 
   /// Protects the files of a plan from eviction, as far as they fit.
-  func protect(_ plan: [PlannedFiles.Item]) {
-    planned = Set(plan.map(\.file.cacheKey))
-    index.protect(only: plan.lazy.flatMap { Chunk.all(of: $0.file.cacheKey, sizeBytes: $0.sizeBytes) })
-  }
+  func protect(_ plan: EdgePlan) { index.protect(plan) }
 
-  /// - Parameter plan: the one in force.
-  func resize(to bytes: Int64, plan: [PlannedFiles.Item]) async {
-    var evicted = index.resize(to: bytes)
-    if !index.canProtect(0) {
-      protect(plan)
-      evicted += index.resize(to: bytes)
-      lostPlannedChunks += 1
-    }
+  /// - Parameter registeredBytes: what the capacity would be if the disk had space.
+  func prepare(for registeredBytes: Int64) { index.group(forCapacity: registeredBytes) }
+
+  func resize(to bytes: Int64) async {
+    let (evicted, cutsPlan) = index.resize(to: bytes)
+    if cutsPlan { lostPlannedChunks += 1 }
     await delete(evicted)
   }
 
-  /// - Parameter chunks: no longer in the index. A response that is sending one goes on from its open file.
-  private func delete(_ chunks: [Chunk]) async {
-    var doomed: [(chunk: Chunk, file: CachedFile)] = []
-    for chunk in chunks {
-      guard let (file, count) = files[chunk.file] else { continue }
-      open.remove(chunk)
-      files[chunk.file] = count > 1 ? (file, count - 1) : nil
-      doomed.append((chunk, file))
-    }
-    for (chunk, file) in doomed {
-      await fileTurns.wait(for: file.key)
-      defer { fileTurns.end(file.key) }
-      // It may have been fetched again meanwhile.
-      guard !index.contains(chunk) else { continue }
-      let isLast = files[file.key] == nil
-      if isLast { directories.remove(file.key) }
-      do { try await world.disk.remove(isLast ? file.directory : file.path(of: chunk)) } catch {
-        health.diskFailed(error)
+  /// A response that is sending one of the chunks goes on from its open file.
+  private func delete(_ removals: [ChunkIndex.Removal]) async {
+    for removal in removals where index.file(removal.key) == nil { _ = filesInUse.remove(removal.key) }
+    for removal in removals {
+      await fileTurns.wait(for: removal.key)
+      defer { fileTurns.end(removal.key) }
+      // A chunk may have been fetched again meanwhile.
+      let chunks = removal.chunks.filter { !index.contains($0) }
+      for chunk in chunks { open.remove(chunk) }
+      guard index.file(removal.key) != nil else {
+        directories.remove(removal.key)
+        await delete(path: CachedFile.directory(of: removal.file))
+        continue
       }
+      for chunk in chunks { await delete(path: CachedFile.path(of: chunk, of: removal.file)) }
     }
+  }
+
+  private func delete(path: String) async {
+    do { try await world.disk.remove(path) } catch { health.diskFailed(error) }
   }
 }

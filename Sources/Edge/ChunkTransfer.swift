@@ -58,7 +58,7 @@ final class ChunkTransfer {
     } catch {
       failure = error
       if let failure = error as? DiskFailure { health.diskFailed(failure) }
-      await store.remove([chunk])
+      await store.remove(chunk)
     }
     forget()
     isOver = true

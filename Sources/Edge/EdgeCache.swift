@@ -38,7 +38,7 @@ final class EdgeCache {
   }
 
   func file(_ published: PublishedFile, mayFetch: Bool) async throws -> CachedFile {
-    if let stored = store.file(published) {
+    if let stored = try await store.file(published.cacheKey) {
       guard stored.published.sha256 == published.sha256 else { throw EdgeFailure("another file has its cache key") }
       return stored
     }
@@ -56,6 +56,21 @@ final class EdgeCache {
 
   /// Whether the chunk is stored, and not just on its way.
   func holds(_ chunk: Chunk) -> Bool { store.index.contains(chunk) && transfers[chunk] == nil }
+
+  /// The first chunks of a file that it does not hold.
+  func missingChunks(of item: EdgePlan.Item, max count: Int) -> [Chunk] {
+    let end = Chunk.count(in: item.sizeBytes)
+    let arriving = transfers.keys.lazy.filter { $0.file == item.key }.map(\.number).min() ?? end
+    let all = (min(arriving, store.index.leadingChunks(of: item.key), end)..<end).lazy.map {
+      Chunk(file: item.key, number: $0)
+    }
+    var missing: [Chunk] = []
+    for chunk in all where !holds(chunk) {
+      missing.append(chunk)
+      if missing.count == count { break }
+    }
+    return missing
+  }
 
   /// The start of a range, if it can be sent at once.
   func readyPiece(_ range: Range<Int64>, of file: CachedFile) -> Piece? {

@@ -111,7 +111,7 @@ final class EdgeMedia {
 
   private func remember(_ url: KnownURL) {
     guard !PublishedFile.namesOthers(url.grant.file), let published = PublishedFile(name: url.grant.file),
-      let file = cache.store.file(published), file.published.sha256 == published.sha256
+      let file = cache.store.fileInUse(published.cacheKey), file.published.sha256 == published.sha256
     else { return }
     url.file = file
     url.representation = Representation(published, sizeBytes: file.sizeBytes)

@@ -60,9 +60,9 @@ public final class EdgeServer {
   /// Reads what an earlier run has left. It must end before the edge listens.
   public func loadCache() async throws {
     await control.load()
-    try await cache.store.load()
     await filler.load()
     await upkeep.load()
+    try await cache.store.load()
     try await upkeep.fitCapacity()
     media.updateKeys()
   }
@@ -73,7 +73,7 @@ public final class EdgeServer {
       BackgroundJob("follow_lists", every: .seconds(1)) { _ in try await self.upkeep.followLists() },
       BackgroundJob("fit_capacity", every: .seconds(1)) { _ in try await self.upkeep.fitCapacity() },
       BackgroundJob("fill", every: .seconds(1)) { _ in try await self.filler.run() },
-      BackgroundJob("purge", every: .seconds(30)) { _ in await self.upkeep.purge() },
+      BackgroundJob("purge", every: .seconds(30)) { _ in try await self.upkeep.purge() },
       BackgroundJob("scrub", every: .seconds(86_400)) { _ in try await self.upkeep.scrub() },
     ])
   }
@@ -126,8 +126,8 @@ public final class EdgeServer {
     report.trouble = trouble.map { String($0.prefix(200)) }
     report.load = (min(1, load) * 1000).rounded() / 1000
     report.usedBytes = cache.store.index.usedBytes
-    report.planVersion = filler.planVersion
-    report.plannedBytes = filler.plannedBytes
+    report.planVersion = filler.plan.version
+    report.plannedBytes = filler.plan.bytes
     report.filledBytes = cache.store.index.protectedBytes
     report.fillState = filler.state
     report.servedBytes = cache.health.playerBytes
@@ -185,7 +185,7 @@ public final class EdgeServer {
         Int(control.clockOffsetMilliseconds / 1000)),
       ServiceGauge(
         "edge_capacity_bytes", "The registered capacity, or what the disk allows.", Int(upkeep.capacityBytes)),
-      ServiceGauge("edge_planned_bytes", "The size of its plan.", Int(filler.plannedBytes)),
+      ServiceGauge("edge_planned_bytes", "The size of its plan.", Int(filler.plan.bytes)),
       ServiceGauge("edge_cached_bytes", cached, Int(index.protectedBytes), label: ("area", "planned")),
       ServiceGauge("edge_cached_bytes", cached, Int(index.usedBytes - index.protectedBytes), label: ("area", "other")),
       ServiceGauge("http_connections", "Open HTTP connections.", listener.openConnections),

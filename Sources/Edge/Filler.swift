@@ -30,14 +30,13 @@ final class Filler {
 
   private static let ledgerFile = "fill"
   private static let chunksAtOnce = 4
+  /// A step looks at no more files, so that a large plan does not hold up the loop.
+  private static let filesAtOnce = 2048
   private static let requestLifetimeMilliseconds: Int64 = 12 * 3_600_000
   private static let retryPause = Duration.seconds(3)
 
   private(set) var state = EdgeReport.FillState.noPlan
-  private(set) var plan: [PlannedFiles.Item] = []
-  private(set) var plannedBytes: Int64 = 0
-  /// Empty before the first plan.
-  private(set) var planVersion = ""
+  private(set) var plan = EdgePlan()
   /// The files before this one are cached, or have failed in this pass.
   private var next = 0
   private var seenLosses = 0
@@ -59,11 +58,8 @@ final class Filler {
     savedLedger = ledger
   }
 
-  func follow(_ items: [PlannedFiles.Item], version: String) {
-    var seen: Set<UInt64> = []
-    plan = items.filter { seen.insert($0.file.cacheKey).inserted }
-    plannedBytes = plan.reduce(0) { $0 + $1.sizeBytes }
-    planVersion = version
+  func follow(_ plan: EdgePlan) {
+    self.plan = plan
     state = .waiting
     next = 0
     failure = nil
@@ -93,14 +89,18 @@ final class Filler {
   /// Fetches a few chunks.
   /// - Returns: why it stops; nil if there is more to do.
   private func step() async throws -> EdgeReport.FillState? {
-    guard let instructions = control.instructions, !planVersion.isEmpty else { return .noPlan }
-    if seenLosses != cache.store.lostPlannedChunks, next == plan.count, failure == nil {
+    guard let instructions = control.instructions, !plan.version.isEmpty else { return .noPlan }
+    if seenLosses != cache.store.lostPlannedChunks, next == plan.items.count, failure == nil {
       seenLosses = cache.store.lostPlannedChunks
       next = 0
     }
     guard let (item, missing) = nextMissing() else {
+      guard next == plan.items.count else {
+        try await world.spawner.sleep(.milliseconds(1))
+        return nil
+      }
       if failure != nil { return .failing }
-      if planVersion == instructions.planVersion { ledger.requestMilliseconds = instructions.fillRequestMilliseconds }
+      if plan.version == instructions.planVersion { ledger.requestMilliseconds = instructions.fillRequestMilliseconds }
       return .complete
     }
     guard isOpen(instructions) else { return .waiting }
@@ -144,11 +144,11 @@ final class Filler {
       || (request > ledger.requestMilliseconds && control.nowMilliseconds < request + Self.requestLifetimeMilliseconds)
   }
 
-  private func nextMissing() -> (PlannedFiles.Item, [Chunk])? {
-    while next < plan.count {
-      let all = Chunk.all(of: plan[next].file.cacheKey, sizeBytes: plan[next].sizeBytes)
-      let missing = Array(all.lazy.filter { !self.cache.holds($0) }.prefix(Self.chunksAtOnce))
-      if !missing.isEmpty { return (plan[next], missing) }
+  private func nextMissing() -> (EdgePlan.Item, [Chunk])? {
+    let end = min(plan.items.count, next + Self.filesAtOnce)
+    while next < end {
+      let missing = cache.missingChunks(of: plan.items[next], max: Self.chunksAtOnce)
+      if !missing.isEmpty { return (plan.items[next], missing) }
       next += 1
     }
     return nil
@@ -156,7 +156,7 @@ final class Filler {
 
   /// A file that fails is skipped for this pass.
   /// - Returns: whether the chunks were fetched.
-  private func fetch(_ chunks: [Chunk], of item: PlannedFiles.Item) async -> Bool {
+  private func fetch(_ chunks: [Chunk], of item: EdgePlan.Item) async -> Bool {
     do {
       let file = try await cache.file(item.file, mayFetch: true)
       guard file.sizeBytes == item.sizeBytes else { throw EdgeFailure("\(item.file.name) differs from the plan") }
@@ -165,7 +165,7 @@ final class Filler {
       return true
     } catch {
       // The plan may have been replaced meanwhile.
-      guard next < plan.count, plan[next].file == item.file else { return false }
+      guard next < plan.items.count, plan.items[next].file == item.file else { return false }
       failure = error
       next += 1
       return false

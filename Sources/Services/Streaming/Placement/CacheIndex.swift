@@ -46,6 +46,14 @@ public struct CacheIndex<Key: Hashable> {
     for (key, bytes) in former.sorted(by: { $0.key < $1.key }) { others.set(key, (), bytes: bytes) }
   }
 
+  /// Protects or releases one entry, if it is present. It is protected only if `canProtect`.
+  public mutating func setProtected(_ isProtected: Bool, _ key: Key) {
+    guard isProtected != (protected[key] != nil) else { return }
+    guard let bytes = protected.removeValue(forKey: key) ?? others.remove(key) else { return }
+    if !isProtected { protectedBytes -= bytes }
+    place(key, bytes: bytes, isProtected: isProtected)
+  }
+
   /// Changes the capacity. Protected entries above it stay until `protect(only:)` releases them.
   /// - Returns: the keys that were evicted.
   public mutating func resize(to bytes: Int64) -> [Key] {
