@@ -251,9 +251,10 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Streaming/Fleet",
     imports: [
-      "Base", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Query", "Titles", "Web", "World",
+      "Base", "Codec", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Query", "Titles", "Web",
+      "World",
     ],
-    tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    tests: ["Access", "Ring", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Streaming/ABR", imports: ["Text"], system: ["Glibc"]),
   Module(
     "Sources/Services/Operations/Canary",

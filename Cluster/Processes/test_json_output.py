@@ -130,6 +130,7 @@ def offline(user, directory):
 def edges(user):
     user.check("edge config")
     assert user.check("delivery simulate --days 4 --titles 100 --plays 100")["site_hit_rate"] > 0
+    assert user.check("delivery measure --edges 2 --titles 4")["files"] == 100
     user.check("edge add one --url https://one.example --site here --capacity 1G --save-key edge-key")
     for line in ("edge update one --capacity 2G", "edge drain one", "edge resume one", "delivery fill"):
         user.check(line)

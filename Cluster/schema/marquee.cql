@@ -131,9 +131,19 @@ CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT
 CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY
   ((video_id, variant), origin));
 
--- Each edge's latest report as JSON. A period is ten seconds, so that no partition collects many overwrites.
+-- Each edge's latest report as JSON, below feature level 4. A period is ten seconds, so that no partition collects many
+-- overwrites.
 CREATE TABLE IF NOT EXISTS edge_reports (period BIGINT, name TEXT, at TIMESTAMP, report TEXT, PRIMARY KEY ((period),
   name)) WITH default_time_to_live = 60;
+
+-- The edges that check in with a node (name is its host ID), and with any node (name is 'fleet'). part is version, ids,
+-- conditions or reports.
+CREATE TABLE IF NOT EXISTS edge_rosters (name TEXT, part TEXT, bytes BLOB, PRIMARY KEY ((name), part));
+
+-- A row for each node with which edges check in. A period is ten seconds, so that no partition collects many
+-- overwrites.
+CREATE TABLE IF NOT EXISTS edge_heartbeats (period BIGINT, node TEXT, at TIMESTAMP, roster BIGINT, reports_at
+  TIMESTAMP, PRIMARY KEY ((period), node)) WITH default_time_to_live = 60;
 
 -- The current version of each document, in one partition (scope is 'all').
 CREATE TABLE IF NOT EXISTS delivery_versions (scope TEXT, name TEXT, version TEXT, PRIMARY KEY ((scope), name));

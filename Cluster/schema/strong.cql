@@ -69,9 +69,10 @@ CREATE TABLE IF NOT EXISTS take_down_version (id INT PRIMARY KEY, version BIGINT
 -- A title's content key, by the name under which players ask for it.
 CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
 
--- The edge caches, in one partition (scope is 'all'). record is JSON, and key is the edge's own secret.
-CREATE TABLE IF NOT EXISTS edges (scope TEXT, name TEXT, record TEXT, key TEXT, is_draining BOOLEAN, PRIMARY KEY
-  ((scope), name));
+-- The edge caches, in one partition (scope is 'all'). record is JSON, and key is the edge's own secret. Each change
+-- sets version, and changes names the edges of the latest ones.
+CREATE TABLE IF NOT EXISTS edges (scope TEXT, name TEXT, record TEXT, key TEXT, is_draining BOOLEAN, version BIGINT
+  STATIC, changes BLOB STATIC, PRIMARY KEY ((scope), name));
 
 -- The published recommender and its number of parts, and the lease of the node that trains the next one, not before
 -- rests_until. report is JSON: its training data and quality.

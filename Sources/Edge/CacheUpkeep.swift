@@ -33,7 +33,7 @@ final class CacheUpkeep {
   func load() async {
     if let registered = control.instructions?.capacityBytes { cache.store.prepare(for: registered) }
     for list in EdgeList.allCases {
-      guard let bytes = try? await world.disk.contents(of: list.rawValue, maxBytes: EdgeList.maxBytes),
+      guard let bytes = try? await world.disk.contents(of: list.rawValue, maxBytes: list.maxBytes),
         EdgeList.version(of: bytes) == wantedVersion(of: list)
       else { continue }
       try? await take(list, bytes)

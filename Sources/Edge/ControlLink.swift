@@ -138,7 +138,7 @@ final class ControlLink {
     let answer = try await fetch.send(
       FetchRequest(
         .get, nodes[0] + EdgePath.list(list.rawValue, of: name), headers: headers(id: ""),
-        maxBodyBytes: Int64(EdgeList.maxBytes), timeout: .seconds(120), idleTimeout: .seconds(10)))
+        maxBodyBytes: Int64(list.maxBytes), timeout: .seconds(600), idleTimeout: .seconds(10)))
     guard answer.isSuccess || answer.status == 404 else { throw EdgeFailure("\(nodes[0]): HTTP \(answer.status)") }
     return EdgeList.version(of: answer.body) == version ? answer.body : nil
   }

@@ -17,9 +17,9 @@ public final class TestHost: ServiceHost {
   public let secrets = SecretRing(Site.secret)
   public let jobRunner: JobRunner
   public let readingAccess = RouteAccess.open
-  public let hostID = UUID(high: 7, low: 7)
+  public var hostID = UUID(high: 7, low: 7)
   public let replicationFactor = 1
-  public let featureLevel = FeatureLevel.newest
+  public var featureLevel = FeatureLevel.newest
   public let isAlone = true
   public let isStoreExternal = false
   public let isServing = true

@@ -13,8 +13,9 @@ extension Command {
 
   static var deliveryCommands: [Command] {
     [
-      .remote(["delivery", "status"], "Shows the plan, and each edge's fill and traffic.") { arguments in
-        let json = try operate(.get, "/delivery", arguments, "the status")
+      .remote(["delivery", "status"], "Shows the plan, and each edge's fill and traffic.", options: [regionOption]) {
+        arguments in
+        let json = try fleet("/delivery", arguments, "the status")
         return CommandResult(json, DeliveryText.status(DeliveryStatus(response: json)))
       },
       .remote(
@@ -39,6 +40,13 @@ extension Command {
           "A year takes some minutes; --days 60 is a quick run. With far fewer titles or plays, the forecast has too"
           + " little to learn from. Hit rates leave out all fills and the first 28 days (half of a shorter run). The"
           + " oracle knows the true popularity.", simulate),
+      .reporting(
+        ["delivery", "measure"], "Measures what planning and steering cost for a fleet of some size.",
+        options: [
+          OptionRule(name: "--edges", value: "N", help: "The number of edges, of 256 TiB each (default: 100)."),
+          OptionRule(name: "--titles", value: "N", help: "Titles of 25 files of 400 MB each (default: 15000)."),
+        ],
+        notes: "A site has ten edges, and a region ten sites. It plans one region after another.", measure),
     ]
   }
 
@@ -65,7 +73,7 @@ extension Command {
       return "filled \(filled) of \(DeliveryText.bytes(reports.reduce(0) { $0 + $1.plannedBytes }))"
     }
     let unfilled = status.edges.filter { !$0.isFilled }.map(\.record.name)
-    let ending = unfilled.isEmpty ? "" : "\nnot filled: \(unfilled.joined(separator: ", ")); see STATE and FILL above"
+    let ending = unfilled.isEmpty ? "" : "\nnot filled: \(DeliveryText.some(unfilled)); see STATE and FILL above"
     return CommandResult(status.json, DeliveryText.edges(status.edges) + ending, status: unfilled.isEmpty ? 0 : 1)
   }
 
@@ -78,17 +86,37 @@ extension Command {
     return try RealLoop.run { world in
       let began = world.clock.now
       while true {
-        let request = FetchRequest(.get, client.url("/delivery"), headers: client.headers(world))
+        let request = fleetRequest("/delivery", client, world)
         let status = DeliveryStatus(response: try await client.sendRetrying(request, "the status", world: world))
         guard let text = try progress(status, world.clock.now - began) else { return status }
         showProgress(text)
-        try await world.spawner.sleep(.milliseconds(500))
+        try await world.spawner.sleep(.milliseconds(500 + status.edges.count))
       }
     }
   }
 
   private static func showProgress(_ text: String) {
     if Console.isErrorTerminal { Console.error("\r\u{1B}[K\(text)") }
+  }
+
+  private static func measure(_ arguments: Arguments) throws -> CommandResult {
+    let edges = try arguments.integer("--edges", in: 1...4096, default: 100)
+    let titles = try arguments.integer("--titles", in: 1...200_000, default: 15_000)
+    let cost = try RealLoop.run { world in PlanningCost(edges: edges, titles: titles) { world.clock.exactNow } }
+    let json = JSON.object([
+      "edges": .count(edges), "regions": .count(cost.regions), "titles": .count(titles), "files": .count(cost.files),
+      "region_s": .number(cost.regionSeconds), "list_bytes": .count(cost.listBytes),
+      "directory_bytes": .count(cost.directoryBytes), "steering_us": .number(cost.steeringMicroseconds),
+    ])
+    let heading =
+      "\(TextTable.counted(edges, "edge")) in \(TextTable.counted(cost.regions, "region")), \(cost.files) files."
+    let rows = [
+      ["Planning one region", TextTable.number(cost.regionSeconds, digits: 2) + " s"],
+      ["The longest list of an edge", DeliveryText.bytes(Int64(cost.listBytes))],
+      ["All plans in a node's memory", DeliveryText.bytes(Int64(cost.directoryBytes))],
+      ["Steering one playback", TextTable.number(cost.steeringMicroseconds) + " µs"],
+    ]
+    return CommandResult(json, lines: [heading] + TextTable.lines(rows))
   }
 
   private static func simulate(_ arguments: Arguments) throws -> CommandResult {

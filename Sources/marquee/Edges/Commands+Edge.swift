@@ -33,8 +33,8 @@ extension Command {
       .remote(
         ["edge", "update"], "Changes an edge's registration.", positions: ["NAME"],
         options: recordOptions(areRequired: false), notes: "An option that is left out keeps its value.", updateEdge),
-      .remote(["edge", "list"], "Lists the edge caches and their states.") { arguments in
-        let json = try operate(.get, "/edges", arguments, "the edges")
+      .remote(["edge", "list"], "Lists the edge caches and their states.", options: [regionOption]) { arguments in
+        let json = try fleet("/edges", arguments, "the edges")
         return CommandResult(json, DeliveryText.registry(APIList<EdgeStatus>(response: json).items))
       },
       .remote(
@@ -49,6 +49,27 @@ extension Command {
         notes: "Its files go to the other edges of its site with the next fill."
       ) { try change($0, .delete, "", outcome: "removed") },
     ]
+  }
+
+  static var regionOption: OptionRule { OptionRule(name: "--region", value: "NAME", help: "Shows only this region.") }
+
+  /// Asks for a list of all edges, or of those in `--region`.
+  static func fleet(_ path: String, _ arguments: Arguments, _ what: String) throws -> JSON {
+    let client = try APIClient(arguments, scope: "operations", listener: .admin)
+    let region = arguments.text("--region")
+    let query = region.map { "?region=\(inPath($0))" } ?? ""
+    let json = try RealLoop.run { world in
+      try await client.send(fleetRequest(path + query, client, world), what, world: world)
+    }
+    if let region, json["edges"]?.array?.isEmpty == true {
+      throw CommandFailure("region \(region) has no edges; marquee edge list shows the regions", status: 2)
+    }
+    return json
+  }
+
+  /// 4,096 edges with 1,000 prefixes each make a long answer.
+  static func fleetRequest(_ path: String, _ client: APIClient, _ world: World) -> FetchRequest {
+    FetchRequest(.get, client.url(path), headers: client.headers(world), maxBodyBytes: 256 << 20)
   }
 
   private static func recordOptions(areRequired: Bool) -> [OptionRule] {
@@ -89,7 +110,8 @@ extension Command {
 
   private static func updateEdge(_ arguments: Arguments) throws -> CommandResult {
     let name = arguments.words[0]
-    let edges = APIList<EdgeStatus>(response: try operate(.get, "/edges", arguments, "the edges")).items
+    let json = try operate(.get, "/edges?name=\(inPath(name))", arguments, "the edge")
+    let edges = APIList<EdgeStatus>(response: json).items
     guard var record = edges.first(where: { $0.record.name == name })?.record else {
       throw CommandFailure("there is no edge \(name); marquee edge list shows their names", status: 2)
     }

@@ -6,6 +6,9 @@ import Sizing
 
 enum DeliveryText {
   private static let noEdges = "there are no edges; add one with marquee edge add"
+  /// More do not fit on a screen, so a summary follows their table.
+  private static let maxEdgesOnScreen = 20
+  private static let maxNamed = 10
 
   static func registry(_ edges: [EdgeStatus]) -> String {
     let rows = edges.map { edge in
@@ -16,7 +19,7 @@ enum DeliveryText {
       ]
     }
     let heads = ["NAME", "STATE", "SITE", "REGION", "CAPACITY", "URL", "PREFIXES"]
-    return TextTable.text(heads, rows, orElse: noEdges) + troubles(edges)
+    return TextTable.text(heads, rows, orElse: noEdges) + troubles(edges) + regions(edges)
   }
 
   static func plan(_ plan: PlanSummary) -> String {
@@ -47,7 +50,12 @@ enum DeliveryText {
       ]
     }
     let heads = ["EDGE", "STATE", "LOAD", "CACHED", "FILL", "SERVED", "MISSED", "FROM ORIGIN"]
-    return TextTable.text(heads, rows, orElse: noEdges) + troubles(edges)
+    return TextTable.text(heads, rows, orElse: noEdges) + troubles(edges) + regions(edges)
+  }
+
+  static func some(_ names: [String]) -> String {
+    names.prefix(maxNamed).joined(separator: ", ")
+      + (names.count > maxNamed ? " and \(names.count - maxNamed) more" : "")
   }
 
   static func percent(_ share: Double) -> String { TextTable.number(share * 100, digits: 1) + "%" }
@@ -64,6 +72,19 @@ enum DeliveryText {
     if prefixes == EdgeRecord.blank.prefixes { return "all" }
     guard let first = prefixes.first else { return "none" }
     return prefixes.count == 1 ? first : "\(first) and \(prefixes.count - 1) more"
+  }
+
+  private static func regions(_ edges: [EdgeStatus]) -> String {
+    guard edges.count > maxEdgesOnScreen else { return "" }
+    func row(_ name: String, _ members: [EdgeStatus]) -> [String] {
+      [name, "\(members.count)"] + EdgeStatus.State.allCases.map { state in "\(members.count { $0.state == state })" }
+        + [bytes(members.reduce(0) { $0 + $1.record.capacityBytes })]
+    }
+    var rows = Dictionary(grouping: edges, by: \.record.region).sorted { $0.key < $1.key }.map(row)
+    if rows.count > 1 { rows.append(row("(all)", edges)) }
+    let heads = ["REGION", "EDGES"] + EdgeStatus.State.allCases.map { $0.rawValue.uppercased() } + ["CAPACITY"]
+    let down = edges.filter { $0.state == .down }.map(\.record.name)
+    return "\n\n" + TextTable.text(heads, rows, orElse: "") + (down.isEmpty ? "" : "\ndown: \(some(down))")
   }
 
   private static func troubles(_ edges: [EdgeStatus]) -> String {

@@ -1,5 +1,6 @@
-// The job that one node runs for all edges. It keeps the list of allowed files current, and makes a new plan each day
-// (UTC), when the edges change, and on request. If two nodes run it for a moment, the later result stands.
+// When plans are made, and by which node. One node keeps the list of allowed files current. Each day (UTC) and on
+// request it adds the new plays to the world's history, and orders new plans. Each region has an owner, which plans it
+// after an order and when its edges change. If two nodes do either for a moment, the later result stands.
 
 import Base
 import EdgeAPI
@@ -16,68 +17,162 @@ final class DeliveryPlanner {
   private static let hourMilliseconds: Int64 = 3_600_000
   /// A title is placed so long before it goes live.
   private static let launchLeadMilliseconds = 48 * hourMilliseconds
-  /// The samples of plays last three days.
-  private static let maxNewHours: Int64 = 48
 
-  private let documents: Documents
+  private let regionPlanner: RegionPlanner
+  private let registry: RegistryCopy
+  private let layout: FleetLayout
   private let inventory: Inventory
-  private let plays: any PlayArchive
   private let shelf: Shelf
-  private let world: World
   private var lastScan: (epoch: Int, at: Instant)?
-  private var summary: (version: String, value: PlanSummary)?
+  private var documents: Documents { regionPlanner.documents }
+  private var directory: PlanDirectory { regionPlanner.directory }
+  private var world: World { regionPlanner.world }
 
-  init(session: AvailableSession, store: FileStore, plays: any PlayArchive, shelf: Shelf, world: World) {
-    documents = Documents(session: session)
-    inventory = Inventory(session: session, store: store, world: world)
-    self.plays = plays
+  init(regionPlanner: RegionPlanner, registry: RegistryCopy, layout: FleetLayout, store: FileStore, shelf: Shelf) {
+    self.regionPlanner = regionPlanner
+    self.registry = registry
+    self.layout = layout
+    inventory = Inventory(session: regionPlanner.documents.session, store: store, world: regionPlanner.world)
     self.shelf = shelf
-    self.world = world
   }
 
-  func run(_ round: JobRound, edges: [EdgeRecord]) async throws {
-    guard !edges.isEmpty, shelf.isWhole, round.owns("delivery") else { return }
-    let versions = try await documents.versions()
-    let fleet = Self.digest(of: edges)
-    let last = try await summary(versions)
-    let today = world.clock.wallMilliseconds / (24 * Self.hourMilliseconds)
-    let isPlanDue =
-      last?.fleetDigest != fleet || last?.requestMilliseconds != versions.time(of: .planRequest)
-      || (last?.madeAtMilliseconds ?? 0) / (24 * Self.hourMilliseconds) != today
+  // MARK: The whole fleet
+
+  func coordinate(_ round: JobRound) async throws {
+    guard !registry.edges.isEmpty, shelf.isWhole, round.owns("delivery") else { return }
     let scan = (epoch: shelf.titlesEpoch + shelf.termsEpoch, at: world.clock.now)
-    if let lastScan, !isPlanDue, lastScan.epoch == scan.epoch, scan.at - lastScan.at < Self.rescanInterval { return }
+    if let lastScan, !isOrderDue, lastScan.epoch == scan.epoch, scan.at - lastScan.at < Self.rescanInterval { return }
     let isComplete = try await inventory.refresh(in: round)
     guard !RequestContext.hasLackedQuorum else { return }
     let titles = inventory.titles.filter { isAllowed($0.key) }
     let allowed = try await world.workers.run {
       KeySet(titles.values.flatMap(\.files.items).map(\.file.cacheKey)).encoded
     }
-    // Each plan writes it anew, in case two planners have deleted each other's pages.
-    if isPlanDue || EdgeList.version(of: allowed) != versions[.allowed] {
-      try await documents.write(allowed, as: .allowed, replacing: versions)
+    // Each order writes it anew, in case two planners have deleted each other's pages.
+    if isOrderDue || EdgeList.version(of: allowed) != directory.versions[.allowed] {
+      try await publishing {
+        try await documents.write(allowed, as: .allowed, replacing: directory.versions)
+        guard isComplete, isOrderDue else { return }
+        try await announce()
+        try await order(works(of: titles))
+      }
     }
-    guard isComplete else { return }
-    if isPlanDue {
-      // The node's own list may lack a change that was made just before the request for a plan.
-      let current = try await documents.session.read(EdgeRegistry.all).map(\.record).sorted { $0.name < $1.name }
-      if !current.isEmpty { try await plan(current, titles: titles, versions) }
-    }
-    lastScan = scan
+    if isComplete { lastScan = scan }
   }
 
-  /// Nil before the first plan.
-  func summary(_ versions: DocumentVersions) async throws -> PlanSummary? {
-    let version = versions[.summary]
-    if let summary, summary.version == version { return summary.value }
-    guard let bytes = try await documents.read(.summary, version: version) else { return nil }
-    let value = PlanSummary(response: try JSON(parsing: bytes))
-    summary = (version, value)
-    return value
+  private var isOrderDue: Bool {
+    let last = layout.isRegional ? directory.order?.summary : directory.summaryOfWholePlan
+    let day = 24 * Self.hourMilliseconds
+    return last?.requestMilliseconds != directory.versions.time(of: .planRequest)
+      || (last?.madeAtMilliseconds ?? 0) / day != world.clock.wallMilliseconds / day
+      || (!layout.isRegional && last?.fleetDigest != fleetDigest)
   }
 
-  private static func digest(of edges: [EdgeRecord]) -> String {
-    let lines = edges.map { "\($0.name) \($0.site) \($0.region) \($0.countries) \($0.capacityBytes)\n" }
-    return EdgeList.version(of: Array(lines.joined().utf8))
+  private var fleetDigest: String {
+    EdgeList.version(of: Array(registry.edges.all.map(\.record.planningLine).joined().utf8))
+  }
+
+  private func order(_ works: [Work]) async throws {
+    let versions = directory.versions
+    // The node's own list may lack a change that was made just before the request for a plan.
+    try await registry.followStrictly()
+    var summary = PlanSummary.blank
+    summary.madeAtMilliseconds = world.clock.wallMilliseconds
+    summary.requestMilliseconds = versions.time(of: .planRequest)
+    summary.plays = try await countPlays(of: works, versions)
+    let edges = registry.edges
+    if layout.isRegional {
+      try await documents.write(summary.json.utf8, as: .order, replacing: versions)
+    } else {
+      try await planAllRegions(works, summary: summary)
+    }
+    var current: Set<DocumentName> = [.allowed, .history, .order, .announcement, .planRequest, .fillRequest]
+    if edges.regions.keys.contains(where: { directory.plan(of: $0) == nil }) { current.insert(.summary) }
+    current.formUnion(edges.regions.keys.flatMap { [.history(of: $0), .region($0)] })
+    current.formUnion(edges.byName.keys.flatMap { [.plan(of: $0), .titles(of: $0)] })
+    for name in versions.names where !current.contains(name) { try await documents.delete(name, versions) }
+  }
+
+  /// Adds the whole hours since the last order to the world's history.
+  /// - Returns: their plays, with those of the hour under way.
+  private func countPlays(of works: [Work], _ versions: DocumentVersions) async throws -> Int {
+    let stored: RegionHistory = try await documents.read(.history, in: versions) ?? RegionHistory()
+    let hour = world.clock.wallMilliseconds / Self.hourMilliseconds
+    let hours = stored.missingHours(before: hour)
+    let past = try await regionPlanner.plays.plays(inHours: hours)
+    let current = try await regionPlanner.plays.plays(inHours: hour..<hour + 1)
+    try RequestContext.requireQuorum()
+    let history = try await world.workers.run { stored.adding(past, in: hours, of: works, countries: []).encoded }
+    try await documents.write(history, as: .history, replacing: versions)
+    return Int([past, current].flatMap(\.values).flatMap(\.values).reduce(0, +))
+  }
+
+  /// Below feature level 4.
+  private func planAllRegions(_ works: [Work], summary start: PlanSummary) async throws {
+    var summary = start
+    summary.fleetDigest = fleetDigest
+    let edges = registry.edges
+    try await directory.refresh()
+    for region in edges.regions.keys.sorted() {
+      let plan = try await regionPlanner.plan(
+        region, edges: edges.records(in: region), works: works, publishesEachEdge: true)
+      summary.titles = plan.summary.titles
+      summary.catalogueBytes = plan.summary.catalogueBytes
+      summary.sites += plan.summary.sites
+    }
+    summary.sites.sort { $0.name < $1.name }
+    try await documents.write(summary.json.utf8, as: .summary, replacing: directory.versions)
+  }
+
+  // MARK: Regions
+
+  /// Plans this node's regions that are due, one after another.
+  func planRegions(_ round: JobRound) async throws {
+    guard layout.isRegional, shelf.isWhole else { return }
+    let due = registry.edges.regions.keys.filter { isDue($0) && round.owns("delivery/\($0)") }.sorted()
+    guard !due.isEmpty else { return }
+    var loaded: (order: String, works: [Work])?
+    await round.each(due) { region in
+      try await publishing {
+        // The node's own list may lack a change that was made just before the request for a plan.
+        try await registry.followStrictly()
+        guard isDue(region), let order = directory.order else { return }
+        if loaded?.order != order.version {
+          loaded = (order.version, works(of: try await inventory.stored().filter { isAllowed($0.key) }))
+        }
+        let edges = registry.edges.records(in: region)
+        guard let digest = registry.edges.digests[region], let works = loaded?.works else { return }
+        var plan = try await regionPlanner.plan(region, edges: edges, works: works, publishesEachEdge: false)
+        plan.order = order.version
+        plan.summary.madeAtMilliseconds = world.clock.wallMilliseconds
+        plan.summary.requestMilliseconds = order.summary.requestMilliseconds
+        plan.summary.plays = order.summary.plays
+        plan.summary.fleetDigest = "\(digest)"
+        try await regionPlanner.publish(plan, of: region, edges: edges)
+      }
+    }
+  }
+
+  private func isDue(_ region: String) -> Bool {
+    guard let order = directory.order, let digest = registry.edges.digests[region] else { return false }
+    guard let plan = directory.plan(of: region) else { return true }
+    return plan.order != order.version || plan.summary.fleetDigest != "\(digest)"
+  }
+
+  // MARK: Both
+
+  /// Runs `change` on current documents, and tells all nodes afterwards. That happens even if there was nothing to
+  /// change, because the node that did it may have stopped before it could tell them.
+  private func publishing(_ change: () async throws -> Void) async throws {
+    try await directory.refresh()
+    try RequestContext.requireQuorum()
+    try await change()
+    try await announce()
+    try await directory.refresh()
+  }
+
+  private func announce() async throws {
+    if layout.isRegional { try await documents.announce() }
   }
 
   /// An episode is taken down with its series.
@@ -87,43 +182,17 @@ final class DeliveryPlanner {
     }
   }
 
-  private func works(of titles: [String: TitleFiles]) -> [PlanInput.Work] {
+  private func works(of titles: [String: TitleFiles]) -> [Work] {
     let now = world.clock.wallMilliseconds
-    var works: [String: PlanInput.Work] = [:]
+    var works: [String: Work] = [:]
     for (videoID, files) in titles.sorted(by: { $0.key < $1.key }) {
       let id = shelf.series(of: videoID) ?? videoID
       // An encode of which the catalogue says nothing can be played.
       let title = shelf[id]?.card?.title ?? Title(id: id, title: "")
       guard title.isLive(atMilliseconds: now + Self.launchLeadMilliseconds) else { continue }
-      let work = PlanInput.Work(
-        id: id, popularity: Double(title.popularity) / 1000, isLive: title.isLive(atMilliseconds: now))
+      let work = Work(id: id, popularity: Double(title.popularity) / 1000, isLive: title.isLive(atMilliseconds: now))
       works[id, default: work].encodes.append((videoID, files))
     }
     return works.values.sorted { $0.id < $1.id }
-  }
-
-  private func plan(_ edges: [EdgeRecord], titles: [String: TitleFiles], _ versions: DocumentVersions) async throws {
-    var input = PlanInput(works: works(of: titles), edges: edges)
-    for edge in edges { input.previous[edge.name] = try await documents.read(.plan(of: edge.name), in: versions) }
-    for region in Set(edges.map(\.region)).sorted() {
-      input.regionHistories[region] = try await documents.read(.history(of: region), in: versions)
-    }
-    input.worldHistory = try await documents.read(.history, in: versions) ?? RegionHistory()
-    let now = world.clock.wallMilliseconds
-    let hour = now / Self.hourMilliseconds
-    input.hours = min(hour, max(input.worldHistory.nextHour, hour - Self.maxNewHours))..<hour
-    input.plays = try await plays.plays(inHours: input.hours)
-    input.currentPlays = try await plays.plays(inHours: hour..<hour + 1)
-    // A history or plays that one replica lacks would be lost for good.
-    guard !RequestContext.hasLackedQuorum else { return }
-    var output = try await world.workers.run { [input] in input.plan() }
-    output.summary.madeAtMilliseconds = now
-    output.summary.requestMilliseconds = versions.time(of: .planRequest)
-    output.summary.fleetDigest = Self.digest(of: edges)
-    // The world's history says which hours are counted, and the summary that the plan is complete: they go last.
-    let written = output.documents.reversed() + [(.summary, output.summary.json.utf8)]
-    for (name, bytes) in written { try await documents.write(bytes, as: name, replacing: versions) }
-    let current = Set(written.map(\.0) + [.allowed, .planRequest, .fillRequest])
-    for name in versions.all.keys where !current.contains(name) { try await documents.delete(name, versions) }
   }
 }

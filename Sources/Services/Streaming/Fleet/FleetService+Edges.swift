@@ -46,7 +46,7 @@ extension FleetService {
         let (edge, key, tokenID) = try self.authenticate(request)
         var report = try EdgeReport(request: request.json)
         if request.head.value(of: EdgeStreamCheck.capabilityHeader) != nil { report.checksStreams = true }
-        self.take(report, of: edge.record.name)
+        self.health.take(report, of: edge)
         var instructions = self.instructions(for: edge)
         instructions.tokenID = tokenID
         return Self.bytes(instructions.sealed(with: key, nonce: self.host.world.entropy.bytes(SealingKey.nonceBytes)))
@@ -61,16 +61,22 @@ extension FleetService {
         .get, EdgePath.list("{list}", of: "{name}"), access: .open, importance: .playback, operation: "edgeList",
         summary: "Returns an edge's list plan or allowed. It needs a bearer token that is signed with the edge's key.",
         answers: [(200, "The list."), (404, "There is no such list now.")] + refusals, result: .binary
-      ) { request in
-        let name = try self.authenticate(request).edge.record.name
-        guard let list = EdgeList(rawValue: request.parameters["list"] ?? "") else { throw Problem.notFound() }
-        let document: DocumentName = list == .plan ? .plan(of: name) : .allowed
-        guard let bytes = try await self.documents.read(document, version: self.versions[document]) else {
-          throw Problem.notFound("There is no plan yet, or a new one has just replaced it.")
-        }
-        return Self.bytes(bytes)
-      },
+      ) { try await self.list($0) },
     ]
+  }
+
+  private func list(_ request: WebRequest) async throws -> WebResponse {
+    let edge = try authenticate(request).edge.record
+    let parts: [WebBodyPart]? =
+      switch EdgeList(rawValue: request.parameters["list"] ?? "") {
+      case .plan: try await lists.plan(of: edge.name, version: directory.planVersion(of: edge))
+      case .allowed: try await lists.allowedFiles(version: directory.versions[.allowed])
+      case nil: throw Problem.notFound()
+      }
+    guard let parts else { throw Problem.notFound("There is no plan yet, or a new one has just replaced it.") }
+    var response = Self.bytes([])
+    response.parts = parts
+    return response
   }
 
   private func checkStream(_ request: WebRequest) async throws -> WebResponse {
@@ -95,8 +101,8 @@ extension FleetService {
   private func authenticate(_ request: WebRequest) throws(Problem) -> (
     edge: RegisteredEdge, key: EdgeKey, tokenID: String
   ) {
-    guard let registered else { throw .busy("It has not read the registry of edges yet.") }
-    guard let edge = registered[request.parameters["name"] ?? ""], let key = EdgeKey(edge.key),
+    guard registry.isLoaded else { throw .busy("It has not read the registry of edges yet.") }
+    guard let edge = registry.edges[request.parameters["name"] ?? ""], let key = EdgeKey(edge.key),
       let authorization = request.head.value(of: "authorization"),
       let tokenID = key.verify(authorization: authorization, nowSeconds: host.world.clock.wallSeconds)
     else {
@@ -114,15 +120,25 @@ extension FleetService {
     instructions.capacityBytes = record.capacityBytes
     instructions.isDraining = edge.isDraining
     instructions.fill = record.fill
-    instructions.fillRequestMilliseconds = versions.time(of: .fillRequest)
-    instructions.planVersion = versions[.plan(of: record.name)]
-    instructions.allowedVersion = versions[.allowed]
-    // The largest are the likeliest to have a file.
-    let others = statuses.filter { ($0.state == .up || $0.state == .draining) && $0.record.name != record.name }
-      .map(\.record).sorted { $0.capacityBytes > $1.capacityBytes }
-    let site = others.filter { $0.site == record.site }.prefix(Self.maxSitePeers)
-    let region = others.filter { $0.site != record.site && $0.region == record.region }.prefix(Self.maxRegionPeers)
+    instructions.fillRequestMilliseconds = directory.versions.time(of: .fillRequest)
+    instructions.planVersion = directory.planVersion(of: record)
+    instructions.allowedVersion = directory.versions[.allowed]
+    let site = peers(among: registry.edges.sites[record.site], count: Self.maxSitePeers) { $0.name != record.name }
+    let region = peers(among: registry.edges.regions[record.region], count: Self.maxRegionPeers) {
+      $0.site != record.site
+    }
     instructions.peers = (site + region).map { EdgeInstructions.Peer(url: $0.url, isInSite: $0.site == record.site) }
     return instructions
+  }
+
+  /// The first that are healthy. The largest come first, and are the likeliest to have a file.
+  private func peers(among names: [String]?, count: Int, admits: (EdgeRecord) -> Bool) -> [EdgeRecord] {
+    var peers: [EdgeRecord] = []
+    for name in names ?? [] {
+      guard peers.count < count else { break }
+      guard let edge = registry.edges[name], admits(edge.record) else { continue }
+      if health.condition(of: edge.id)?.isHealthy == true { peers.append(edge.record) }
+    }
+    return peers
   }
 }

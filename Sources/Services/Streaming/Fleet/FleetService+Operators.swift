@@ -6,20 +6,22 @@ import Web
 import World
 
 extension FleetService {
-  /// Every node reads all of them, and their reports, once a second.
-  private static let maxEdges = 500
+  private static let maxEdges = 4096
+  /// At that level every node reads all of them, and their reports, once a second.
+  private static let maxLevelThreeEdges = 500
   private static let noEdge = Problem(404, "no-edge", "No such edge", "marquee edge list shows their names.")
   private static let noQuorum = (503, "Too few nodes are up.")
+  private static var regionField: RouteField {
+    RouteField("region", .string, isRequired: false, "Only the edges of this region.")
+  }
 
   var registryRoutes: [Route] {
     [
       Route(
         .get, "/edges", access: .operations, listener: .admin, operation: "edges", summary: "Lists the edge caches.",
+        query: [Self.regionField, RouteField("name", .string, isRequired: false, "Only the edge with this name.")],
         answers: [(200, "The edges, by name."), Self.noQuorum], result: .response(APIList<EdgeStatus>.self)
-      ) { _ in
-        try await self.followStrictly()
-        return WebResponse(APIList(self.statuses))
-      },
+      ) { WebResponse(APIList(try await self.statuses(for: $0))) },
       Route(
         .post, "/edges", access: .operations, listener: .admin, operation: "addEdge",
         summary: "Registers an edge cache, and creates its key.", body: .request(EdgeRecord.self),
@@ -33,20 +35,16 @@ extension FleetService {
       ) { request in
         let record = try EdgeRecord(request: request.json)
         guard record.name == request.parameters["name"] else { throw request.json["name"].refused("It cannot change.") }
-        try await self.checkAgainstOthers(record)
-        guard try await self.registry.update(record) else { throw Self.noEdge }
-        return try await self.changed()
+        return try await self.change(record.name) { edge, edges in
+          try self.check(record, among: edges)
+          edge?.record = record
+        }
       },
       Route(
         .delete, "/edges/{name}", access: .operations, listener: .admin, operation: "removeEdge",
         summary: "Removes an edge from the registry. It stops serving.",
         answers: [(204, "Removed."), (404, "No such edge."), Self.noQuorum]
-      ) { request in
-        try await self.followStrictly()
-        guard let edge = self.registered?[request.parameters["name"] ?? ""] else { throw Self.noEdge }
-        try await self.registry.remove(edge.record.name)
-        return try await self.changed()
-      },
+      ) { request in try await self.change(request.parameters["name"] ?? "") { edge, _ in edge = nil } },
       drainRoute(isDraining: true), drainRoute(isDraining: false),
     ]
   }
@@ -56,10 +54,14 @@ extension FleetService {
       Route(
         .get, "/delivery", access: .operations, listener: .admin, operation: "delivery",
         summary: "Returns the summary of the current plan, and each edge's fill and traffic.",
+        query: [Self.regionField],
         answers: [(200, "The status."), Self.noQuorum], result: .response(DeliveryStatus.self)
-      ) { _ in
-        try await self.followStrictly()
-        return WebResponse(DeliveryStatus(plan: try await self.planner.summary(self.versions), edges: self.statuses))
+      ) { request in
+        let edges = try await self.statuses(for: request)
+        let regions = Set(edges.map(\.record.region))
+        var plan = self.directory.summary(of: regions.sorted())
+        plan?.sites.removeAll { !regions.contains($0.region) }
+        return WebResponse(DeliveryStatus(plan: plan, edges: edges))
       },
       requestRoute("plan", .planRequest, operation: "planDelivery", "Asks for a new plan now."),
       requestRoute("fill", .fillRequest, operation: "fillEdges", "Has every edge fill now, also outside its window."),
@@ -73,10 +75,7 @@ extension FleetService {
       summary: isDraining ? "Steers players away from an edge." : "Steers players to a drained edge again.",
       answers: [(204, "Done."), (404, "No such edge."), Self.noQuorum]
     ) { request in
-      guard try await self.registry.set(isDraining: isDraining, of: request.parameters["name"] ?? "") else {
-        throw Self.noEdge
-      }
-      return try await self.changed()
+      try await self.change(request.parameters["name"] ?? "") { edge, _ in edge?.isDraining = isDraining }
     }
   }
 
@@ -86,42 +85,73 @@ extension FleetService {
       answers: [(202, "Accepted. GET /delivery shows the result."), (409, "There are no edges."), Self.noQuorum],
       result: .response(DeliveryRequest.self)
     ) { _ in
-      try await self.followStrictly()
-      guard !self.statuses.isEmpty else { throw Self.conflict("There are no edges. Add one with marquee edge add.") }
-      let time = max(self.host.world.clock.wallMilliseconds, self.versions.time(of: mark) + 1)
+      try await self.registry.followStrictly()
+      guard !self.registry.edges.isEmpty else {
+        throw Self.conflict("There are no edges. Add one with marquee edge add.")
+      }
+      let time = max(self.host.world.clock.wallMilliseconds, try await self.documents.versions().time(of: mark) + 1)
       try await self.documents.set("\(time)", of: mark)
+      if self.layout.isRegional { try await self.documents.announce() }
       return WebResponse(DeliveryRequest(milliseconds: time), status: 202)
     }
   }
 
-  private func changed() async throws -> WebResponse {
-    try await followStrictly()
+  private func statuses(for request: WebRequest) async throws -> [EdgeStatus] {
+    try await registry.followStrictly()
+    if layout.isPolled { try await health.poll() }
+    if layout.isRegional { try await health.follow() }
+    try await directory.refresh()
+    let name = try request.query.optional("name")?.text()
+    let region = try request.query.optional("region")?.text()
+    return statuses(try await health.reports()).filter { status in
+      (name == nil || name == status.record.name) && (region == nil || region == status.record.region)
+    }
+  }
+
+  /// Changes a registered edge, or removes it if `edit` sets it to nil.
+  private func change(_ name: String, edit: (inout RegisteredEdge?, KnownEdges) throws -> Void) async throws
+    -> WebResponse
+  {
+    try await registry.change(name) { edges in
+      var edge = edges[name]
+      guard edge != nil else { throw Self.noEdge }
+      try edit(&edge, edges)
+      return edge
+    }
     return WebResponse(204)
   }
 
   private func add(_ record: EdgeRecord) async throws -> AddedEdge {
-    guard host.featureLevel >= .three else {
-      throw Self.conflict(FeatureLevel.three.refusal(of: "An edge", at: host.featureLevel))
-    }
-    try await checkAgainstOthers(record)
-    guard statuses.count < Self.maxEdges else { throw Self.conflict("A cluster has at most \(Self.maxEdges) edges.") }
+    try require(.three, for: "An edge")
     let key = Hex.encode(host.world.entropy.bytes(32))
-    guard try await registry.add(record, key: key) else {
-      throw Self.conflict("There is an edge \(record.name) already. Update it, or remove it first.")
+    try await registry.change(record.name) { edges in
+      try check(record, among: edges)
+      guard edges[record.name] == nil else {
+        throw Self.conflict("There is an edge \(record.name) already. Update it, or remove it first.")
+      }
+      let count = edges.byName.count
+      guard count < Self.maxEdges else { throw Self.conflict("A cluster has at most \(Self.maxEdges) edges.") }
+      if count >= Self.maxLevelThreeEdges { try require(.four, for: "A fleet of more than 500 edges") }
+      return RegisteredEdge(record: record, key: key, isDraining: false)
     }
-    // The key must reach the operator, whatever happens to this read.
-    try? await followStrictly()
     return AddedEdge(record: record, key: key)
   }
 
-  private func checkAgainstOthers(_ record: EdgeRecord) async throws {
-    try await followStrictly()
-    for other in statuses.map(\.record) where other.name != record.name {
-      if other.url == record.url { throw Self.conflict("Edge \(other.name) has this URL.") }
-      if other.site == record.site, other.region != record.region {
-        throw Self.conflict("Site \(other.site) is in region \(other.region), as edge \(other.name) says.")
-      }
+  private func check(_ record: EdgeRecord, among edges: KnownEdges) throws {
+    if record.capacityBytes > EdgeRecord.maxLevelThreeCapacityBytes {
+      try require(.four, for: "An edge of more than 16 TiB")
     }
+    if let other = edges.namesByURL[record.url], other != record.name {
+      throw Self.conflict("Edge \(other) has this URL.")
+    }
+    let neighbour = edges.sites[record.site]?.first { $0 != record.name }.flatMap { edges[$0]?.record }
+    if let other = neighbour, other.region != record.region {
+      throw Self.conflict("Site \(other.site) is in region \(other.region), as edge \(other.name) says.")
+    }
+  }
+
+  private func require(_ level: FeatureLevel, for feature: String) throws {
+    guard host.featureLevel >= level else { throw Self.conflict(level.refusal(of: feature, at: host.featureLevel)) }
   }
 
   private static func conflict(_ detail: String) -> Problem { Problem(409, "edges", "Conflict", detail) }

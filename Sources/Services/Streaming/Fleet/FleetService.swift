@@ -1,5 +1,5 @@
-// The control plane of the edge caches. Every node follows the registry and the edges' reports, and steers players
-// from memory. One node plans (DeliveryPlanner.swift).
+// The control plane of the edge caches. Every node keeps a copy of the registry, the edges' health and the plans, and
+// steers players from memory. It reads each of the three again only when that has changed.
 
 import Base
 import EdgeAPI
@@ -13,25 +13,24 @@ import World
 
 /// Loop-bound.
 public final class FleetService: Service {
-  /// An edge reports every second, and each node looks every second: a dead edge is dropped within five.
-  private static let maxReportAgeMilliseconds: Int64 = 3500
-  /// While there are no edges.
+  /// The time between polls while there are no edges.
   private static let idleInterval = Duration.seconds(3)
+  private static let maxFindings = 10
 
-  let registry: EdgeRegistry
+  let layout: FleetLayout
+  let registry: RegistryCopy
+  let health: FleetHealth
   let documents: Documents
+  let directory: PlanDirectory
+  let lists: ListServer
   let planner: DeliveryPlanner
   let addresses: MediaAddresses
   let streams: any StreamAuthority
   let host: any ServiceHost
-  /// By name; nil until a quorum has been read.
-  private(set) var registered: [String: RegisteredEdge]?
-  private(set) var versions = DocumentVersions()
-  private(set) var statuses: [EdgeStatus] = []
-  private var reports: [String: DatedReport] = [:]
-  private var reportsBeingStored: Set<String> = []
-  private var holdings: [String: (version: String, titles: Set<UInt64>)] = [:]
+  private let summariser: HealthSummariser
   private var steering = Steering([])
+  /// By ID.
+  private var draining: Set<UInt64> = []
   private var idleUntil = Instant(nanoseconds: .min)
   private var playbacks = (steered: 0, unsteered: 0)
 
@@ -40,34 +39,60 @@ public final class FleetService: Service {
     plays: any PlayArchive, shelf: Shelf
   ) {
     let session = host.availableSession.acting(for: .service("fleet"))
-    registry = EdgeRegistry(session: session)
+    let world = host.world
+    layout = FleetLayout(host: host)
+    registry = RegistryCopy(session: session, layout: layout, clock: world.clock)
+    health = FleetHealth(session: session, layout: layout, node: host.hostID, world: world)
+    summariser = HealthSummariser(tables: RosterTables(session: session), host: host)
     documents = Documents(session: session)
-    planner = DeliveryPlanner(session: session, store: store, plays: plays, shelf: shelf, world: host.world)
+    directory = PlanDirectory(documents: documents)
+    lists = ListServer(documents: documents)
+    planner = DeliveryPlanner(
+      regionPlanner: RegionPlanner(documents: documents, directory: directory, plays: plays, world: world),
+      registry: registry, layout: layout, store: store, shelf: shelf)
     self.addresses = addresses
     self.streams = streams
     self.host = host
+    registry.onChange = { [weak self] in self?.steer(to: $0) }
+    health.onChange = { [weak self] in self?.updateCondition(of: $0) }
+    directory.onChange = { [weak self] in self?.updateTitles() }
   }
 
   public static var settings: [any SettingsGroup.Type] { [FleetSettings.self] }
-  public static var tables: [ServiceTable] { EdgeRegistry.tables + Documents.tables + [Inventory.table] }
+  public static var tables: [ServiceTable] {
+    [EdgeRegistry.table, PolledReports.table] + RosterTables.tables + Documents.tables + [Inventory.table]
+  }
 
   public var routes: [Route] { playerAndEdgeRoutes + registryRoutes + deliveryRoutes }
 
+  /// Each `follow` job reads one small row, and more only when that has changed.
   public var jobs: [BackgroundJob] {
     [
+      BackgroundJob("follow_edge_registry", every: .seconds(2)) { _ in try await self.followRegistry() },
       BackgroundJob("follow_edges", every: .seconds(1)) { _ in
-        if self.host.world.clock.now >= self.idleUntil { try await self.follow() }
+        if self.hasRegionalEdges { try await self.health.follow() }
       },
-      BackgroundJob("plan_delivery", every: .seconds(2)) { round in
-        try await self.planner.run(round, edges: self.statuses.map(\.record))
+      BackgroundJob("follow_edge_plans", every: .seconds(1)) { _ in
+        if self.hasRegionalEdges { try await self.directory.follow() }
       },
+      BackgroundJob("poll_edges", every: .seconds(1)) { _ in try await self.poll() },
+      BackgroundJob("publish_check_ins", every: CheckIns.publishInterval) { _ in
+        self.health.checkIns.sweep()
+        if self.layout.isRegional { try await self.health.checkIns.publish() }
+      },
+      BackgroundJob("summarise_edges", every: HealthSummariser.interval) { _ in
+        if self.hasRegionalEdges { try await self.summariser.run() }
+      },
+      BackgroundJob("plan_delivery", every: .seconds(2), round: planner.coordinate),
+      BackgroundJob("plan_regions", every: .seconds(1), round: planner.planRegions),
     ]
   }
 
   public var gauges: [ServiceGauge] {
     let help = "Playbacks that began while edges were registered, by where they were sent."
+    let states = registry.edges.byName.values.map(state)
     return EdgeStatus.State.allCases.map { state in
-      ServiceGauge("edges", "Edge caches by state.", statuses.count { $0.state == state }, label: ("state", "\(state)"))
+      ServiceGauge("edges", "Edge caches by state.", states.count { $0 == state }, label: ("state", "\(state)"))
     } + [
       ServiceGauge("steered_playbacks_total", help, playbacks.steered, label: ("to", "edge")),
       ServiceGauge("steered_playbacks_total", help, playbacks.unsteered, label: ("to", "origin")),
@@ -75,101 +100,100 @@ public final class FleetService: Service {
   }
 
   public var findings: [ServiceFinding] {
-    statuses.filter { $0.state == .down || $0.state == .unhealthy }.map { status in
+    let lost = statuses(health.knownReports).filter { $0.state == .down || $0.state == .unhealthy }
+    let named = lost.prefix(Self.maxFindings).map { status in
       let cause = status.state == .down ? "" : status.report?.trouble.map { ": \($0)" } ?? ""
       return ServiceFinding(
         "edges", "edge \(status.record.name) is \(status.state)\(cause)",
         remedy: "read its log, or run marquee edge remove \(status.record.name)")
     }
+    guard lost.count > named.count else { return named }
+    let rest = "\(lost.count - named.count) more edges are down or unhealthy"
+    return named + [ServiceFinding("edges", rest, remedy: "run marquee edge list")]
+  }
+
+  func state(of edge: RegisteredEdge) -> EdgeStatus.State {
+    guard let condition = health.condition(of: edge.id) else { return .down }
+    guard condition.isHealthy else { return .unhealthy }
+    return edge.isDraining ? .draining : .up
+  }
+
+  /// By name.
+  func statuses(_ reports: [String: DatedReport]) -> [EdgeStatus] {
+    registry.edges.all.map { edge in
+      var status = EdgeStatus(record: edge.record)
+      status.state = state(of: edge)
+      guard let dated = reports[edge.record.name] else { return status }
+      status.report = dated.report
+      status.reportMilliseconds = dated.atMilliseconds
+      let version = dated.report.planVersion
+      status.hasCurrentPlan = !version.isEmpty && version == directory.planVersion(of: edge.record)
+      return status
+    }
   }
 
   // MARK: Following
 
-  private func follow() async throws {
+  private var hasRegionalEdges: Bool { layout.isRegional && !registry.edges.isEmpty }
+
+  private func followRegistry() async throws {
+    guard layout.isRegional else { return }
+    let hadEdges = hasRegionalEdges
+    try await registry.follow()
+    guard hasRegionalEdges, !hadEdges else { return }
+    try await health.follow()
+    try await directory.follow()
+  }
+
+  private func poll() async throws {
+    guard layout.isPolled else { return health.stopPolling() }
+    guard !registry.edges.isEmpty || host.world.clock.now >= idleUntil else { return }
     idleUntil = host.world.clock.now + Self.idleInterval
-    let edges = try await registry.session.read(EdgeRegistry.all)
-    // One replica alone may lack an edge, which would then be turned away.
-    if !RequestContext.hasLackedQuorum { take(edges) }
-    guard registered?.isEmpty == false else { return }
-    try await readState()
+    try await registry.poll()
+    layout.extendOverlap()
+    guard !registry.edges.isEmpty else { return }
+    try await health.poll()
+    try await directory.refresh()
   }
 
-  /// Also sees a change that has just been acknowledged.
-  func followStrictly() async throws {
-    take(try await registry.session.strong.read(EdgeRegistry.all))
-    try await readState()
+  // MARK: Steering
+
+  private func steer(to name: String) {
+    let id = Rendezvous.key(name)
+    draining.remove(id)
+    guard let edge = registry.edges[name] else { return steering.remove(id) }
+    let record = edge.record
+    if edge.isDraining { draining.insert(id) }
+    var steered = Steering.Edge(
+      name: name, site: record.site, capacityBytes: record.capacityBytes, prefixes: record.prefixes)
+    steered.titles = directory.titles(of: record)
+    steering.set(steered)
+    updateCondition(of: id)
   }
 
-  private func take(_ edges: [RegisteredEdge]) {
-    registered = Dictionary(edges.map { ($0.record.name, $0) }) { first, _ in first }
-    reports = reports.filter { registered?[$0.key] != nil }
-    holdings = holdings.filter { registered?[$0.key] != nil }
-    if edges.isEmpty { rank(at: 0) } else { idleUntil = host.world.clock.now }
-  }
-
-  private func readState() async throws {
-    idleUntil = host.world.clock.now
-    let now = host.world.clock.wallMilliseconds
-    let stored = try await registry.reports(from: now - Self.maxReportAgeMilliseconds, to: now)
-    reports.merge(stored) { $0.atMilliseconds > $1.atMilliseconds ? $0 : $1 }
-    rank(at: now)
-    let latest = try await documents.versions()
-    if !RequestContext.hasLackedQuorum { versions = latest }
-    for name in (registered ?? [:]).keys.sorted() {
-      let version = versions[.titles(of: name)]
-      guard holdings[name]?.version ?? "" != version,
-        let titles: KeySet = try await documents.read(.titles(of: name), in: versions)
-      else { continue }
-      holdings[name] = (version, titles.keys)
+  private func updateCondition(of id: UInt64) {
+    let condition = health.condition(of: id)
+    let isServing = condition?.isHealthy == true && !draining.contains(id)
+    steering.update(id) { edge in
+      edge.isServing = isServing
+      edge.load = condition?.load ?? 0
     }
-    rank(at: now)
   }
 
-  private func rank(at now: Int64) {
-    statuses = (registered ?? [:]).sorted { $0.key < $1.key }.map { name, edge in
-      var status = EdgeStatus(record: edge.record)
-      guard let dated = reports[name] else { return status }
-      status.report = dated.report
-      status.reportMilliseconds = dated.atMilliseconds
-      status.hasCurrentPlan = !dated.report.planVersion.isEmpty && dated.report.planVersion == versions[.plan(of: name)]
-      guard now - dated.atMilliseconds <= Self.maxReportAgeMilliseconds else { return status }
-      status.state = edge.isDraining ? .draining : .up
-      if dated.report.trouble != nil { status.state = .unhealthy }
-      return status
-    }
-    steering = Steering(
-      statuses.map { status in
-        let record = status.record
-        var edge = Steering.Edge(
-          name: record.name, site: record.site, capacityBytes: record.capacityBytes,
-          prefixes: record.prefixes.compactMap(IPPrefix.init))
-        edge.isServing = status.state == .up
-        edge.load = status.report?.load ?? 0
-        edge.titles = holdings[record.name]?.titles ?? []
-        return edge
-      })
-  }
-
-  /// The edge gets its answer meanwhile: a slow store must not make it think that the nodes are gone.
-  func take(_ report: EdgeReport, of name: String) {
-    let dated = DatedReport(report: report, atMilliseconds: host.world.clock.wallMilliseconds)
-    reports[name] = dated
-    guard reportsBeingStored.insert(name).inserted else { return }
-    host.world.spawner.spawn {
-      defer { self.reportsBeingStored.remove(name) }
-      do { try await self.registry.store(dated, of: name) } catch {
-        self.host.world.jobs.report(error, of: "follow_edges")
-      }
+  private func updateTitles() {
+    for edge in registry.edges.byName.values {
+      let titles = directory.titles(of: edge.record)
+      steering.update(edge.id) { $0.titles = titles }
     }
   }
 }
 
 extension FleetService: EdgeDirectory {
   public func edges(for client: String, isSecure: Bool, videoID: String, playback: UUID) -> [Pathway] {
-    guard !statuses.isEmpty else { return [] }
+    guard !registry.edges.isEmpty else { return [] }
     let names = steering.choose(client: client, title: Rendezvous.key(videoID), playback: playback.high ^ playback.low)
     {
-      !isSecure || registered?[$0]?.record.url.hasPrefix("https:") == true
+      !isSecure || registry.edges[$0]?.record.url.hasPrefix("https:") == true
     }
     if names.isEmpty { playbacks.unsteered += 1 } else { playbacks.steered += 1 }
     return pathways(names)
@@ -183,13 +207,15 @@ extension FleetService: EdgeDirectory {
     return pathways(steering.reorder(names))
   }
 
-  public func checksStreams(_ edge: Pathway) -> Bool { reports[edge.id]?.report.checksStreams == true }
+  public func checksStreams(_ edge: Pathway) -> Bool {
+    health.condition(of: Rendezvous.key(edge.id))?.checksStreams == true
+  }
 
-  public func hasEdge(named name: String) -> Bool { registered?[name] != nil }
+  public func hasEdge(named name: String) -> Bool { registry.edges[name] != nil }
 
   public func origins(for client: String) -> [String] { pathways(steering.candidates(for: client)).map(\.origin) }
 
   private func pathways(_ names: [String]) -> [Pathway] {
-    names.compactMap { name in registered?[name].map { Pathway(id: name, origin: $0.record.url) } }
+    names.compactMap { name in registry.edges[name].map { Pathway(id: name, origin: $0.record.url) } }
   }
 }

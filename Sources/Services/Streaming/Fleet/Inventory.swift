@@ -77,7 +77,8 @@ final class Inventory {
   /// Compares it with the published encodes.
   /// - Returns: whether every new encode has been tried.
   func refresh(in round: JobRound) async throws -> Bool {
-    if !isLoaded { try await load() }
+    if !isLoaded { titles = try await stored() }
+    isLoaded = true
     var published: [String: [String]] = [:]
     try await session.scan(EncodeTable.page(.filesWithoutReport), pageRows: 500, spawner: world.spawner) { rows in
       for row in rows {
@@ -102,7 +103,9 @@ final class Inventory {
     return changed.count <= Self.maxInspectedAtOnce
   }
 
-  private func load() async throws {
+  /// What the last `refresh` on any node has found, by video ID.
+  func stored() async throws -> [String: TitleFiles] {
+    var titles: [String: TitleFiles] = [:]
     try await session.scan("SELECT * FROM marquee.delivery_titles", pageRows: 200, spawner: world.spawner) { rows in
       for row in rows {
         guard let files: Blob = try row.optional("files") else { continue }
@@ -110,7 +113,7 @@ final class Inventory {
       }
       return true
     }
-    isLoaded = true
+    return titles
   }
 
   private func inspect(_ id: String, roots: [String]) async throws {

@@ -10,6 +10,7 @@ struct PlannedSite {
   private var plan: SitePlanner.Plan = []
   private var caches: [CacheIndex<Int>]
   private var edges: [Steering.Edge]
+  private var steering = Steering([])
   /// By title, the edge that its viewers are sent to today.
   private var steered: [Int: Int] = [:]
 
@@ -17,9 +18,8 @@ struct PlannedSite {
     let each = capacityBytes / Int64(count)
     self.files = files
     self.titleKeys = titleKeys
-    let everybody = [IPPrefix("0.0.0.0/0")].compactMap(\.self)
     edges = (0..<count).map { number in
-      var edge = Steering.Edge(name: "\(number)", site: "", capacityBytes: each, prefixes: everybody)
+      var edge = Steering.Edge(name: "\(number)", site: "", capacityBytes: each, prefixes: ["0.0.0.0/0"])
       edge.isServing = true
       return edge
     }
@@ -35,7 +35,7 @@ struct PlannedSite {
     steered = [:]
     var largest = 0.0
     for (edge, titles) in planner.holdings(of: plan).enumerated() {
-      edges[edge].titles = Set(titles.map { titleKeys[$0] })
+      edges[edge].titles = TitleSet(titles.map { titleKeys[$0] })
       caches[edge].protect(only: plan[edge])
       var written: Int64 = 0
       for file in plan[edge] where !caches[edge].contains(file) {
@@ -44,6 +44,7 @@ struct PlannedSite {
       }
       largest = max(largest, Double(written) / Double(max(1, caches[edge].capacityBytes)))
     }
+    steering = Steering(edges)
     return largest
   }
 
@@ -62,9 +63,7 @@ struct PlannedSite {
 
   private mutating func edge(for title: Int) -> Int {
     if let known = steered[title] { return known }
-    let names = Steering(edges).choose(client: "192.0.2.1", title: titleKeys[title], playback: UInt64(title)) { _ in
-      true
-    }
+    let names = steering.choose(client: "192.0.2.1", title: titleKeys[title], playback: UInt64(title)) { _ in true }
     let edge = edges.firstIndex { $0.name == names.first } ?? 0
     steered[title] = edge
     return edge

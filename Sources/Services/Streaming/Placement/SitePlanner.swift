@@ -20,10 +20,12 @@ public struct SitePlanner: Sendable {
   public struct Edge: Sendable {
     let key: UInt64
     let capacityBytes: Int64
+    let maxFiles: Int
 
-    public init(name: String, capacityBytes: Int64) {
+    public init(name: String, capacityBytes: Int64, maxFiles: Int = .max) {
       key = Rendezvous.key(name)
       self.capacityBytes = capacityBytes
+      self.maxFiles = maxFiles
     }
   }
 
@@ -78,7 +80,7 @@ public struct SitePlanner: Sendable {
       var copies = 1 + Int(edgesBusy / Self.maxTrafficShare)
       var order = preferences[file.title]
       if let held = holders[index] { order = order.filter(held.contains) + order.filter { !held.contains($0) } }
-      for edge in order where copies > 0 && freeBytes[edge] >= file.bytes {
+      for edge in order where copies > 0 && freeBytes[edge] >= file.bytes && plan[edge].count < edges[edge].maxFiles {
         freeBytes[edge] -= file.bytes
         plan[edge].append(index)
         copies -= 1

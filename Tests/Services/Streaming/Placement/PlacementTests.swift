@@ -83,6 +83,15 @@ import Testing
     #expect([0, 100, 399].map { file in plan.count { $0.contains(file) } } == [4, 1, 0])
   }
 
+  @Test func anEdgeWithAFullListLeavesFilesToTheOthers() {
+    let edges = [("a", 5), ("b", 500)].map { SitePlanner.Edge(name: $0, capacityBytes: 1 << 20, maxFiles: $1) }
+    let planner = SitePlanner(
+      files: demand.indices.map { SitePlanner.File(title: $0, bytes: 10, share: 1) },
+      titleKeys: demand.indices.map { Rendezvous.key("\($0)") }, edges: edges)
+    let plan = planner.plan(demand: demand, previous: [])
+    #expect(plan[0].count == 5 && Set(plan.joined()).count == 400)
+  }
+
   @Test func noiseChangesNothing() {
     let planner = planner(["a", "b"])
     let first = planner.plan(demand: demand, previous: [])
@@ -110,7 +119,7 @@ import Testing
 @Suite struct SteeringTests {
   private static func edge(_ name: String, _ prefix: String = "0.0.0.0/0", holds: Bool = false) -> Steering.Edge {
     var edge = Steering.Edge(
-      name: name, site: String(name.prefix(1)), capacityBytes: 1, prefixes: [IPPrefix(prefix)].compactMap(\.self))
+      name: name, site: String(name.prefix(1)), capacityBytes: 1, prefixes: [prefix])
     edge.isServing = true
     edge.titles = holds ? [7] : []
     return edge
@@ -141,6 +150,42 @@ import Testing
     #expect((30...90).contains(choices(edges).count { $0[0] == "a1" }))
     edges[0].load = 0.95
     #expect(Steering(edges).reorder(["a1", "a2", "gone"]) == ["a2", "a1"])
+  }
+
+  @Test func theIndexFindsTheEdgesWhosePrefixesContainAClient() {
+    let prefixes = ["0.0.0.0/0", "10.0.0.0/7", "10.1.0.0/16", "10.1.2.3", "::/0", "2001:db8::/32", "2001:db8::80/121"]
+    var steering = Steering(prefixes.map { Self.edge($0, $0) } + [Self.edge("gone"), Self.edge("moved")])
+    steering.remove(Rendezvous.key("gone"))
+    steering.set(Self.edge("moved", "192.0.2.0/24"))
+    for client in ["10.1.2.3", "10.1.2.4", "11.0.0.1", "12.0.0.1", "2001:db8::ff", "2001:db8::7f", "a01:203::"] {
+      let expected = prefixes.filter { [IPPrefix($0)].compactMap(\.self).contains(host: client) }
+      #expect(steering.candidates(for: client) == expected.reversed())
+    }
+  }
+
+  /// The web app ignores an edge that its page does not name.
+  @Test func aClientOfALargeFleetIsSentOnlyToItsCandidates() {
+    let edges = (0..<200).map { number in
+      var edge = Steering.Edge(name: "e\(number)", site: "s\(number / 8)", capacityBytes: 1, prefixes: ["0.0.0.0/0"])
+      edge.isServing = true
+      return edge
+    }
+    let steering = Steering(edges)
+    var used: Set<String> = []
+    for network in 0..<40 {
+      let candidates = steering.candidates(for: "10.0.\(network).1")
+      let chosen = steering.choose(client: "10.0.\(network).2", title: 7, playback: UInt64(network)) { _ in true }
+      #expect(candidates.count == 64 && chosen.count == 3 && chosen.allSatisfy(candidates.contains))
+      #expect(Set(edges.filter { candidates.contains($0.name) }.map(\.site)).count == 8)
+      used.formUnion(candidates)
+    }
+    #expect(used.count == 200)
+  }
+
+  @Test func aTitleSetHasOnlyItsMembers() {
+    let keys = (0..<20).map { UInt64(3 * $0) }
+    let titles = TitleSet(bits: TitleSet([0, 4, 24, 57], of: keys).bits, of: keys)
+    #expect((0..<70).filter(titles.contains) == [0, 24, 57])
   }
 
   @Test func prefixes() {

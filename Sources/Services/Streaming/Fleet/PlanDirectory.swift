@@ -1,0 +1,99 @@
+// A node's copy of what the planners have published: each edge's plan version and titles, and the summaries.
+
+import Base
+import EdgeAPI
+import Placement
+import Query
+import Web
+import World
+
+/// Loop-bound.
+final class PlanDirectory {
+  private(set) var versions = DocumentVersions()
+  /// Nil before the first one, and below feature level 4.
+  private(set) var order: (version: String, summary: PlanSummary)?
+  /// Called when the titles of edges may have changed.
+  var onChange: () -> Void = {}
+  private var regions: [String: (version: String, plan: RegionPlan)] = [:]
+  /// By edge, from plans that were made below feature level 4.
+  private var holdings: [String: (version: String, titles: TitleSet)] = [:]
+  private var wholeSummary: (version: String, summary: PlanSummary)?
+  /// The last one whose documents have all been read.
+  private var announcement: Int64?
+  private let turns = Turns<Int>()
+  private let documents: Documents
+
+  init(documents: Documents) { self.documents = documents }
+
+  func plan(of region: String) -> RegionPlan? { regions[region]?.plan }
+
+  /// Empty before its first plan.
+  func planVersion(of edge: EdgeRecord) -> String {
+    regions[edge.region]?.plan.edges[edge.name]?.planVersion ?? versions[.plan(of: edge.name)]
+  }
+
+  func titles(of edge: EdgeRecord) -> TitleSet {
+    regions[edge.region]?.plan.edges[edge.name]?.titles ?? holdings[edge.name]?.titles ?? []
+  }
+
+  /// The summary of a plan that one node made for the whole fleet.
+  var summaryOfWholePlan: PlanSummary? { wholeSummary?.summary }
+
+  /// Nil before the first plan. It answers a request only once all these regions do.
+  func summary(of names: [String]) -> PlanSummary? {
+    let parts = names.compactMap { regions[$0]?.plan.summary }
+    guard var whole = parts.max(by: { $0.madeAtMilliseconds < $1.madeAtMilliseconds }) else {
+      return summaryOfWholePlan
+    }
+    whole.requestMilliseconds = parts.count < names.count ? 0 : parts.map(\.requestMilliseconds).min() ?? 0
+    whole.fleetDigest = EdgeList.version(of: Array(parts.map(\.fleetDigest).joined(separator: " ").utf8))
+    whole.sites = parts.flatMap(\.sites).sorted { $0.name < $1.name }
+    return whole
+  }
+
+  /// Reads the latest announcement, and the documents only if that has changed.
+  func follow() async throws {
+    let latest = try await documents.announcement()
+    guard latest != announcement else { return }
+    guard try await refresh() else { throw Problem.busy("The latest plan for the edges could not be read yet.") }
+    announcement = latest
+  }
+
+  /// Reads the versions of all documents, and those that have changed.
+  /// - Returns: false if something could not be read.
+  @discardableResult
+  func refresh() async throws -> Bool {
+    await turns.wait(for: 0)
+    defer { turns.end(0) }
+    let latest = try await documents.versions()
+    guard !RequestContext.hasLackedQuorum else { return false }
+    var isComplete = true
+    var hasChanged = false
+    defer { if hasChanged { onChange() } }
+    for (region, version) in latest.named(after: DocumentName.region) where regions[region]?.version != version {
+      let plan: RegionPlan? = try await documents.read(.region(region), in: latest)
+      if let plan { regions[region] = (version, plan) } else { isComplete = false }
+      hasChanged = true
+    }
+    for (edge, version) in latest.named(after: DocumentName.titles(of:)) where holdings[edge]?.version != version {
+      let titles: KeySet? = try await documents.read(.titles(of: edge), in: latest)
+      if let titles { holdings[edge] = (version, TitleSet(titles.keys)) } else { isComplete = false }
+      hasChanged = true
+    }
+    regions = regions.filter { !latest[.region($0.key)].isEmpty }
+    holdings = holdings.filter { !latest[.titles(of: $0.key)].isEmpty }
+    order = try await summary(.order, in: latest, known: order)
+    wholeSummary = try await summary(.summary, in: latest, known: wholeSummary)
+    versions = latest
+    return isComplete && (order?.version ?? "") == latest[.order]
+  }
+
+  private func summary(
+    _ name: DocumentName, in versions: DocumentVersions, known: (version: String, summary: PlanSummary)?
+  ) async throws -> (version: String, summary: PlanSummary)? {
+    let version = versions[name]
+    if known?.version == version { return known }
+    guard let bytes = try await documents.read(name, version: version) else { return nil }
+    return (version, PlanSummary(response: try JSON(parsing: bytes)))
+  }
+}

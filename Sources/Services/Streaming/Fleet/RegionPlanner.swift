@@ -1,0 +1,97 @@
+// Plans one region, a site at a time. It holds the catalogue and one site's lists of files in memory, and for the rest
+// of the region only a bit for each title and edge.
+
+import Base
+import EdgeAPI
+import Placement
+import Query
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+struct RegionPlanner {
+  let documents: Documents
+  let directory: PlanDirectory
+  let plays: any PlayArchive
+  let world: World
+
+  /// Stores the region's history and its edges' lists of files. No edge uses those until the result is published.
+  /// - Parameters:
+  ///   - edges: all of the region.
+  ///   - publishesEachEdge: for feature level 3, where each edge's documents have versions of their own.
+  func plan(_ region: String, edges: [EdgeRecord], works: [Work], publishesEachEdge: Bool) async throws -> RegionPlan {
+    let forecast = try await forecast(region, countries: Set(edges.flatMap(\.countries)), works: works)
+    var plan = RegionPlan(titleKeys: forecast.sortedTitleKeys)
+    plan.summary.titles = forecast.titleCount
+    plan.summary.catalogueBytes = forecast.catalogueBytes
+    for (_, members) in Dictionary(grouping: edges, by: \.site).sorted(by: { $0.key < $1.key }) {
+      var previous: [[UInt8]?] = []
+      for edge in members {
+        previous.append(try await documents.read(.plan(of: edge.name), version: directory.planVersion(of: edge)))
+      }
+      let site = try await world.workers.run { [previous] in forecast.plan(members, previous: previous) }
+      for (edge, share) in zip(members, site.shares) {
+        let versions = directory.versions
+        if publishesEachEdge {
+          try await documents.write(share.files, as: .plan(of: edge.name), replacing: versions)
+          try await documents.write(KeySet(share.titleKeys).encoded, as: .titles(of: edge.name), replacing: versions)
+        } else {
+          try await documents.writeExpiring(share.files, as: .plan(of: edge.name))
+        }
+      }
+      plan.add(site, of: members)
+    }
+    return plan
+  }
+
+  /// Makes a plan current, and deletes the lists that it replaces.
+  func publish(_ plan: RegionPlan, of region: String, edges: [EdgeRecord]) async throws {
+    let versions = directory.versions
+    let replaced = edges.map(directory.planVersion)
+    try await documents.write(plan.encoded, as: .region(region), replacing: versions)
+    try await documents.announce()
+    for (edge, version) in zip(edges, replaced) {
+      let name = DocumentName.plan(of: edge.name)
+      if version != plan.edges[edge.name]?.planVersion { try await documents.deletePages(of: name, version: version) }
+      guard !versions[name].isEmpty else { continue }
+      try await documents.deleteVersion(of: name)
+      try await documents.delete(.titles(of: edge.name), versions)
+    }
+  }
+
+  /// The region's history catches up with the world's. Later plays count for this plan, and join it with a later one.
+  private func forecast(_ region: String, countries: Set<String>, works: [Work]) async throws -> RegionForecast {
+    let versions = directory.versions
+    let worldHistory = try await history(.history, in: versions)
+    let stored = try await history(.history(of: region), in: versions)
+    let hours = stored.missingHours(before: worldHistory.nextHour)
+    let hour = world.clock.wallSeconds / 3600
+    let past = try await plays.plays(inHours: hours)
+    let current = try await plays.plays(inHours: worldHistory.missingHours(before: hour + 1))
+    try RequestContext.requireQuorum()
+    let (history, forecast) = try await world.workers.run {
+      let history = stored.adding(past, in: hours, of: works, countries: countries)
+      let forecast = RegionForecast(
+        works: works, world: worldHistory, region: history, countries: countries, currentPlays: current)
+      return (history.encoded, forecast)
+    }
+    try await documents.write(history, as: .history(of: region), replacing: versions)
+    return forecast
+  }
+
+  private func history(_ name: DocumentName, in versions: DocumentVersions) async throws -> RegionHistory {
+    if let history: RegionHistory = try await documents.read(name, in: versions) { return history }
+    guard try await documents.versions()[name] == versions[name] else {
+      throw Problem.busy("Another node has just replaced the forecast.")
+    }
+    return RegionHistory()
+  }
+}
+
+extension RequestContext {
+  /// A history, plays or titles that one replica lacks would be lost for good.
+  static func requireQuorum() throws(Problem) {
+    if hasLackedQuorum { throw .busy("Too few replicas are up to plan for the edges.") }
+  }
+}
