@@ -19,6 +19,9 @@ static const unsigned char console_charts_js[] = {
 static const unsigned char console_console_css[] = {
 #embed "../../../UI/Site/console/console.css"
 };
+static const unsigned char console_edges_js[] = {
+#embed "../../../UI/Site/console/edges.js"
+};
 static const unsigned char console_figures_js[] = {
 #embed "../../../UI/Site/console/figures.js"
 };
@@ -408,6 +411,7 @@ static const csite_file files[] = {
   {"console/app.js", console_app_js, sizeof console_app_js},
   {"console/charts.js", console_charts_js, sizeof console_charts_js},
   {"console/console.css", console_console_css, sizeof console_console_css},
+  {"console/edges.js", console_edges_js, sizeof console_edges_js},
   {"console/figures.js", console_figures_js, sizeof console_figures_js},
   {"console/index.html", console_index_html, sizeof console_index_html},
   {"console/machines.js", console_machines_js, sizeof console_machines_js},
