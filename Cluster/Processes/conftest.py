@@ -19,7 +19,7 @@ MARKS = {
         *("test_migrate", "test_openapi", "test_pages", "test_players"),
         *("test_console", "test_desk", "test_email", "test_promtool", "test_stripe"),
     ],
-    "upgrade": ["test_upgrade"],
+    "upgrade": ["test_upgrade", "test_edge_upgrade"],
     # They bound stalls or latencies.
     "alone": ["test_latte", "test_pages", "test_players", "test_replica_death"],
 }
