@@ -69,8 +69,8 @@ struct Documents {
   }
 
   /// 0 before the first.
-  func announcement() async throws -> Int64 {
-    let rows = try await session.execute(
+  func announcement(maxAge: Duration = .zero) async throws -> Int64 {
+    let rows = try await session.sharing(maxAge: maxAge).execute(
       "SELECT version FROM marquee.delivery_versions WHERE scope = 'all' AND name = ?",
       [.text(DocumentName.announcement.text)])
     return Int64(try rows.first?.optional("version") ?? "") ?? 0

@@ -45,8 +45,9 @@ final class FleetHealth {
   func follow() async throws {
     await turns.wait(for: 0)
     defer { turns.end(0) }
-    guard let version = try await tables.version(of: RosterTables.fleet), version != fleetVersion else { return }
-    guard let roster = try await tables.roster(RosterTables.fleet, known: fleet) else {
+    let version = try await tables.sharing(maxAge: .milliseconds(250)).version(of: RosterTables.fleet)
+    guard let version, version != fleetVersion else { return }
+    guard let roster = try await tables.sharing(maxAge: .zero).roster(RosterTables.fleet, known: fleet) else {
       throw Problem.busy("The state of the edges is being rewritten.")
     }
     let old = fleet

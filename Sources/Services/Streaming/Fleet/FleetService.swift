@@ -65,11 +65,11 @@ public final class FleetService: Service {
 
   public var routes: [Route] { playerAndEdgeRoutes + registryRoutes + deliveryRoutes }
 
-  /// Each `follow` job reads one small row, and more only when that has changed.
+  /// Each `follow` job gets one small row by a shared read, and more only when that has changed.
   public var jobs: [BackgroundJob] {
     [
-      BackgroundJob("follow_edge_registry", every: .seconds(2)) { _ in try await self.followRegistry() },
-      BackgroundJob("follow_edges", every: .seconds(1)) { _ in
+      BackgroundJob("follow_edge_registry", every: .seconds(1.5)) { _ in try await self.followRegistry() },
+      BackgroundJob("follow_edges", every: .milliseconds(750)) { _ in
         if self.hasRegionalEdges { try await self.health.follow() }
       },
       BackgroundJob("follow_edge_plans", every: .seconds(1)) { _ in

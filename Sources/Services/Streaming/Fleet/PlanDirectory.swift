@@ -53,7 +53,7 @@ final class PlanDirectory {
 
   /// Reads the latest announcement, and the documents only if that has changed.
   func follow() async throws {
-    let latest = try await documents.announcement()
+    let latest = try await documents.announcement(maxAge: .milliseconds(500))
     guard latest != announcement else { return }
     guard try await refresh() else { throw Problem.busy("The latest plan for the edges could not be read yet.") }
     announcement = latest

@@ -29,7 +29,7 @@ final class RegistryCopy {
 
   /// Reads the version, and the edges only if that has changed.
   func follow() async throws {
-    let version = try await session.read(EdgeRegistry.version)
+    let version = try await session.sharing(maxAge: .milliseconds(500)).read(EdgeRegistry.version)
     guard version != log?.version else { return }
     try await inTurn {
       if try await !catchUp(isStrict: false), !RequestContext.hasLackedQuorum { try await catchUp(isStrict: true) }

@@ -46,6 +46,9 @@ struct RosterTables {
 
   let session: AvailableSession
 
+  /// As `Session.sharing`.
+  func sharing(maxAge: Duration) -> RosterTables { RosterTables(session: session.sharing(maxAge: maxAge)) }
+
   // MARK: Rosters
 
   func version(of name: String) async throws -> UInt64? {
@@ -74,9 +77,10 @@ struct RosterTables {
   }
 
   private func parts(_ parts: [String], of name: String) async throws -> [String: [UInt8]] {
+    let markers = parts.map { _ in "?" }.joined(separator: ", ")
     let rows = try await session.execute(
-      "SELECT part, bytes FROM marquee.edge_rosters WHERE name = ? AND part IN ?",
-      [.text(name), .list(parts.map { .text($0) })])
+      "SELECT part, bytes FROM marquee.edge_rosters WHERE name = ? AND part IN (\(markers))",
+      ([name] + parts).map { .text($0) })
     var found: [String: [UInt8]] = [:]
     for row in rows { found[try row.required("part")] = (try row.optional("bytes") as Blob?)?.bytes }
     return found
