@@ -59,7 +59,8 @@ final class ScheduleShards {
   /// Reads the count, and raises it if the cluster has grown.
   private func follow() async throws {
     let select = SimpleStatement("SELECT shards FROM marquee_strong.billing_shard_count WHERE scope = 'all'", [])
-    guard featureLevel() >= .four, let rows = try await session.readCommittedIfCreated(select) else { return }
+    let shared = session.sharing(maxAge: .seconds(5))
+    guard featureLevel() >= .four, let rows = try await shared.readCommittedIfCreated(select) else { return }
     let stored: Int? = try rows.first?.optional("shards")
     count = max(count, stored ?? 0)
     // After a restore the stored count may be lower than the one that this node has used.
