@@ -14,7 +14,7 @@ final class SimulatedViewers {
   private static let maxTries = 4
 
   private let client: WorkloadClient
-  /// Of each of the two kinds.
+  /// How many viewers play, and how many others keep starting playback.
   private let count: Int
   private var isStopped = false
   private var hasLost = false
