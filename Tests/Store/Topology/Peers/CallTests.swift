@@ -237,7 +237,9 @@ import World
     bed.a.bulk.ask(Note([1]), of: hostB) { _ in }
     bed.net.pump()
     #expect(bed.a.peers.connectedCount == 2)
-    bed.net.pass(seconds: 62)
+    bed.net.pass(seconds: 31)
+    _ = bed.ask([1])
+    bed.net.pass(seconds: 31)
     #expect(bed.a.peers.connectedCount == 1)
     #expect(bed.a.lost.isEmpty)
     bed.a.bulk.ask(Note([1]), of: hostB) { _ in }
