@@ -39,8 +39,8 @@ import World
   @Test func aNodeWithoutEdgesReadsOnlyTheRegistrysVersion() throws {
     let bed = try Self.bed(edges: [], nodes: 1)
     bed.nodes[0].store.reset()
-    bed.company.pass(seconds: 10)
-    #expect(bed.nodes[0].store.statements == [String](repeating: EdgeRegistry.version.statement.text, count: 5))
+    bed.company.pass(seconds: 9)
+    #expect(bed.nodes[0].store.statements == [String](repeating: EdgeRegistry.version.statement.text, count: 6))
   }
 
   @Test(arguments: Bed.levels) func otherNodesDropAnEdgeWithinFiveSeconds(level: FeatureLevel) throws {
