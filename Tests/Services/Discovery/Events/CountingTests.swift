@@ -137,7 +137,7 @@ import World
   private func premiere(nodes: Int) throws -> [String: Int] {
     let bed = try CountingBed(nodes: nodes)
     bed.pass(seconds: 20, step: 10)
-    let viewers = (0..<4 * nodes).map { (playback: bed.begin(), title: $0 % 2 == 0 ? "premiere" : "t\($0 % 20)") }
+    let viewers = (0..<10 * nodes).map { (playback: bed.begin(), title: $0 % 2 == 0 ? "premiere" : "t\($0 % 20)") }
     _ = bed.takeOperations()
     for (account, viewer) in viewers.enumerated() { try bed.play(viewer.title, by: account) }
     for beat in 0..<3 {
