@@ -172,12 +172,12 @@ public final class SharedReads: StatementRunner {
     let waiters = entry.queue
     entry.queue = []
     guard let notBefore = waiters.map(\.notBefore).max() else { return }
-    if let reading = entry.reading(after: notBefore) { return waiters.forEach { $0.done(reading) } }
-    entry.nextFetch = clock.now + Self.pause
     let finish = { [self] (reading: Reading?) in
       let newest = reading.map { keep($0, in: entry) }
       for waiter in waiters { waiter.done(newest) }
     }
+    if let reading = entry.reading(after: notBefore) { return finish(reading) }
+    entry.nextFetch = clock.now + Self.pause
     let position = position(of: entry, isPoll: isPoll)
     avoided = avoided.filter { $0.value > clock.now }
     guard let parent = position.parent, avoided[parent] == nil else {
