@@ -203,7 +203,8 @@ final class Assembly {
   // MARK: Discovery
 
   fileprivate lazy var training = TrainingService(
-    session: session, shelf: shelf, world: world, holder: host.hostID.description)
+    session: session, shelf: shelf, world: world, holder: host.hostID.description,
+    nodeCount: { [host] in host.members.count })
 
   fileprivate lazy var home = HomeService(
     session: session, shelf: shelf, world: world, brand: brand, settings: host.settings[HomeSettings.self]

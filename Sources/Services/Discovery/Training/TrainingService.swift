@@ -40,9 +40,13 @@ public final class TrainingService {
   private let session: AvailableSession
   private let shelf: Shelf
   private let world: World
+  private let nodeCount: () -> Int
 
   /// - Parameter holder: names this node.
-  public init(session: AvailableSession, shelf: Shelf, world: World, holder: String) {
+  public init(
+    session: AvailableSession, shelf: Shelf, world: World, holder: String, nodeCount: @escaping () -> Int = { 1 }
+  ) {
+    self.nodeCount = nodeCount
     self.session = session
     self.shelf = shelf
     self.world = world
@@ -101,12 +105,15 @@ public final class TrainingService {
     let (began, wasAsked) = (world.clock.now, isAsked)
     if wasAsked { likings.removeAll() }
     try await likings.refresh()
-    nextLook = world.clock.now + max(.seconds(10), (world.clock.now - began) * 20)
+    nextLook = world.clock.now + max(lookPause, (world.clock.now - began) * 20)
     guard likings.areNew || wasAsked, let granted = try await lease.acquire(Self.key) else { return }
     defer { lease.stopRenewing() }
     try await train(under: granted, round)
     if wasAsked { isAsked = false }
   }
+
+  /// A look scans three tables, with a request for each token range, so a larger cluster looks less often.
+  private var lookPause: Duration { .seconds(min(max(10, 30 * (nodeCount() - 6)), 6 * 3_600)) }
 
   private func train(under lease: Lease, _ round: JobRound) async throws {
     let began = world.clock.now
