@@ -9,7 +9,8 @@ import Web
 struct CatalogDigest {
   static let table = ServiceTable(
     "marquee.catalog_digest",
-    "One row, from the last node that reread the whole catalogue. A node whose copy has this digest is up to date.",
+    "Row 0 is from the last node that reread the whole catalogue: a copy with that digest is up to date. Row 1 says"
+      + " when the last such sweep began.",
     "(id INT PRIMARY KEY, digest BIGINT, began_at TIMESTAMP)")
 
   /// By the titles' numbers on the shelf; 0 where there is no title.
@@ -39,27 +40,37 @@ struct CatalogDigest {
     }
     return Int64(bitPattern: sum)
   }
+}
+
+/// A sweep as other nodes see it.
+struct SweepRecord {
+  var beganMilliseconds: Int64
+  /// Nil until it has ended.
+  var digest: Int64?
 
   /// Does nothing until an upgrade has added the table.
-  static func publish(_ value: Int64, beganMilliseconds: Int64, in session: AvailableSession) async throws {
+  func publish(in session: AvailableSession) async throws {
     do {
       _ = try await session.execute(
-        "INSERT INTO marquee.catalog_digest (id, digest, began_at) VALUES (0, ?, ?)",
-        [.int(value), .timestamp(beganMilliseconds)])
+        "INSERT INTO marquee.catalog_digest (id, digest, began_at) VALUES (?, ?, ?)",
+        [digest == nil ? 1 : 0, digest.map { .int($0) } ?? .unset, .timestamp(beganMilliseconds)])
     } catch {
       guard error.saysSchemaIsMissing else { throw error }
     }
   }
 
-  static func last(in session: AvailableSession) async throws -> (value: Int64, beganMilliseconds: Int64)? {
+  /// The last sweep that has ended, and the last that has begun.
+  static func latest(in session: AvailableSession) async throws -> [SweepRecord] {
     let rows: Rows
     do {
       rows = try await session.sharing(maxAge: .milliseconds(500)).execute(
-        "SELECT digest, began_at FROM marquee.catalog_digest WHERE id = 0")
+        "SELECT digest, began_at FROM marquee.catalog_digest WHERE id IN (0, 1)")
     } catch {
       guard error.saysSchemaIsMissing else { throw error }
-      return nil
+      return []
     }
-    return try rows.first.map { (try $0.required("digest"), try $0.required("began_at")) }
+    return try rows.map {
+      SweepRecord(beganMilliseconds: try $0.required("began_at"), digest: try $0.optional("digest"))
+    }
   }
 }

@@ -69,12 +69,14 @@ final class CatalogIndex {
     // A single replica may know less than the shelf does.
     if shelf.isWhole, !RequestContext.hasLackedQuorum { try await compareWithLastSweep() }
     if !shelf.isWhole || (sweeps.isDue(now: world.clock.now) && !RequestContext.hasLackedQuorum) {
-      let began = world.clock.wallMilliseconds
-      sweeps.began()
+      var record = SweepRecord(beganMilliseconds: world.clock.wallMilliseconds)
+      sweeps.began(now: world.clock.now)
       defer { sweeps.ended(now: world.clock.now) }
+      if shelf.isWhole, sweepSharers() > 1 { try await record.publish(in: store.session) }
       try await sweep()
       if sweepSharers() > 1, !RequestContext.hasLackedQuorum {
-        try await CatalogDigest.publish(digest.value(with: shelf), beganMilliseconds: began, in: store.session)
+        record.digest = digest.value(with: shelf)
+        try await record.publish(in: store.session)
       }
     }
     isDone = true
@@ -85,12 +87,17 @@ final class CatalogIndex {
   }
 
   private func compareWithLastSweep() async throws {
-    guard sweeps.shouldCompare(now: world.clock.now), let last = try await CatalogDigest.last(in: store.session),
-      sweeps.covers(beganMilliseconds: last.beganMilliseconds, nowMilliseconds: world.clock.wallMilliseconds),
-      last.value == digest.value(with: shelf), !RequestContext.hasLackedQuorum
-    else { return }
+    guard sweeps.shouldCompare(now: world.clock.now) else { return }
+    let covering = try await SweepRecord.latest(in: store.session).filter {
+      sweeps.covers(beganMilliseconds: $0.beganMilliseconds, nowMilliseconds: world.clock.wallMilliseconds)
+    }
+    guard let published = covering.compactMap(\.digest).first else {
+      if !covering.isEmpty { sweeps.waitForOther(now: world.clock.now, random: world.entropy.next) }
+      return
+    }
+    guard published == digest.value(with: shelf), !RequestContext.hasLackedQuorum else { return }
     sometimes("catalogue confirmed by another node's sweep")
-    sweeps.began()
+    sweeps.began(now: world.clock.now)
     sweeps.ended(now: world.clock.now)
   }
 

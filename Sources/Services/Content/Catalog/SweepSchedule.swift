@@ -1,6 +1,6 @@
 // When a node rereads the whole catalogue. A restart, hints, a lost quorum or a schema change on any node makes all
-// nodes doubt their copies, and so does each hour. Every node then waits for a random turn. The first one sweeps and
-// publishes a `CatalogDigest`, and a node whose copy has the same digest skips its own turn.
+// nodes doubt their copies, and so does each hour. Every node then waits for a random turn. The first one sweeps
+// while the others wait, and publishes a `CatalogDigest`. A node whose copy has the same digest skips its own turn.
 
 import Base
 import World
@@ -17,15 +17,25 @@ struct SweepSchedule {
   private struct Doubt {
     /// When it last arose, since 1970.
     var milliseconds: Int64
-    var turn: Instant
-    var isShared: Bool
+    var sharers: Int
+    /// This node's random place among the turns.
+    var wait: Duration
+    var turn = Instant.never
+    /// Another node's sweep is waited for until then, since that node may have died.
+    var patience = Instant.never
   }
 
   private var sweptAt: Instant
+  private var beganAt: Instant
+  /// How long this node's longest sweep took.
+  private var longestSweep = Duration.zero
   private var doubt: Doubt?
   private var nextComparison = Instant(nanoseconds: .min)
 
-  init(now: Instant) { sweptAt = now }
+  init(now: Instant) {
+    sweptAt = now
+    beganAt = now
+  }
 
   func isHourOver(now: Instant) -> Bool { doubt == nil && now - sweptAt >= Self.maxPause }
 
@@ -35,17 +45,31 @@ struct SweepSchedule {
   mutating func doubt(clock: any Clock, sharers: Int, random: () -> UInt64) {
     doubt?.milliseconds = clock.wallMilliseconds
     guard doubt == nil else { return }
-    var turn = max(clock.now, sweptAt + Self.minPause)
-    if sharers > 1 {
-      // A sweep serves the others only if it begins after their doubts, by their clocks.
-      turn = max(turn, clock.now + .milliseconds(2 * Self.skewMilliseconds))
-      turn = turn + .milliseconds(random() % UInt64(1_000 * min(sharers, Self.maxWaitSeconds)))
-    }
-    doubt = Doubt(milliseconds: clock.wallMilliseconds, turn: turn, isShared: sharers > 1)
+    // A sweep serves the others only if it begins after their doubts, by their clocks.
+    let wait =
+      sharers > 1 ? .milliseconds(2 * Self.skewMilliseconds) + Self.wait(among: sharers, random: random) : .zero
+    doubt = Doubt(milliseconds: clock.wallMilliseconds, sharers: sharers, wait: wait)
+    setTurn(after: max(clock.now, sweptAt + Self.minPause))
+  }
+
+  private mutating func setTurn(after start: Instant) {
+    guard let wait = doubt?.wait else { return }
+    doubt?.turn = start + wait
+    doubt?.patience = start + wait + longestSweep * 3
+  }
+
+  private static func wait(among sharers: Int, random: () -> UInt64) -> Duration {
+    .milliseconds(random() % UInt64(1_000 * min(sharers, maxWaitSeconds)))
+  }
+
+  /// Another node is sweeping, so a turn that has come is put off.
+  mutating func waitForOther(now: Instant, random: () -> UInt64) {
+    guard let waiting = doubt, now >= waiting.turn, now < waiting.patience else { return }
+    doubt?.turn = now + Self.comparisonPause + Self.wait(among: waiting.sharers, random: random)
   }
 
   mutating func shouldCompare(now: Instant) -> Bool {
-    guard doubt?.isShared == true, now >= nextComparison || isDue(now: now) else { return false }
+    guard let doubt, doubt.sharers > 1, now >= nextComparison || isDue(now: now) else { return false }
     nextComparison = now + Self.comparisonPause
     return true
   }
@@ -57,10 +81,14 @@ struct SweepSchedule {
       && beganMilliseconds <= nowMilliseconds + Self.skewMilliseconds
   }
 
-  mutating func began() { doubt = nil }
+  mutating func began(now: Instant) {
+    doubt = nil
+    beganAt = now
+  }
 
   mutating func ended(now: Instant) {
     sweptAt = now
-    if let turn = doubt?.turn { doubt?.turn = max(turn, now + Self.minPause) }
+    longestSweep = max(longestSweep, now - beganAt)
+    setTurn(after: now + Self.minPause)
   }
 }

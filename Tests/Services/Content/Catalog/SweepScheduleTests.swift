@@ -26,6 +26,22 @@ import Titles
     #expect(schedule.isDue(now: net.clock.now), "a second doubt does not put the turn off")
   }
 
+  @Test func anotherNodesSweepIsWaitedForThreeTimesAsLongAsOneTakes() {
+    let net = TestNet()
+    var schedule = SweepSchedule(now: net.clock.now)
+    schedule.began(now: net.clock.now)
+    schedule.doubt(clock: net.clock, sharers: 100, random: { 8_000 })
+    net.pass(seconds: 40)
+    schedule.ended(now: net.clock.now)
+    var waited = 0
+    while !schedule.isDue(now: net.clock.now) {
+      net.pass(seconds: 1)
+      waited += 1
+      schedule.waitForOther(now: net.clock.now, random: { 0 })
+    }
+    #expect(waited == 20 + 10 + 3 * 40)
+  }
+
   @Test func copiesHaveOneDigestInWhateverOrderTheyWereLoaded() {
     func digest(_ titles: [Title], encoded: String? = nil) -> Int64 {
       let shelf = Shelf(clock: TestNet().clock)
