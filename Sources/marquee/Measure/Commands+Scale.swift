@@ -97,11 +97,12 @@ extension Command {
     return .array(
       members.map { member in
         let tokens = member.tokens.map { token in
-          JSON.Member("\(token)", .strings(map.replicas(of: token).map { map.members[$0].address }))
+          let replicas = map.replicas(of: token).map { map.members[$0].address }
+          return JSON.object(["token": .string("\(token)"), "replicas": .strings(replicas)])
         }
         return .object([
           "address": .string(member.address), "datacenter": .string(member.datacenter), "rack": .string(member.rack),
-          "tokens": .object(tokens),
+          "tokens": .array(tokens),
         ])
       })
   }

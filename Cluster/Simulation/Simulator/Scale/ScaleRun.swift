@@ -9,8 +9,9 @@ public final class ScaleRun {
   /// A simulated node's address ends in its number.
   public static let maxNodes = 250
   private static let idleSeconds = 20.0
-  /// The catalogue is swept once more after the tables have been created.
-  private static let settleSeconds = 30.0
+  /// Every node loads the catalogue, and one sweeps it again. The run is idle after so long without a sweep.
+  private static let quietSeconds = 35.0
+  private static let maxSettleSeconds = 600.0
 
   private let cluster: SimulatedCluster
   private let client: SimulatedWorld
@@ -42,12 +43,16 @@ public final class ScaleRun {
     }
     guard cluster.run(seconds: 120, until: { cluster.isWhole }) else { return (.null, ["the cluster did not form"]) }
     perform { [audience] in await audience.prepare() }
-    cluster.run(seconds: Self.settleSeconds)
+    let titles = cluster.hosts[0].node?.metadata.snapshot.schema.table("marquee", "videos")?.id
+    var lastScan = cluster.simulation.now
     for host in cluster.hosts {
       host.node?.replica.onOperation = { [unowned self, index = host.index] table, key, rows in
+        if key == nil, table == titles { lastScan = cluster.simulation.now }
         for census in censuses { census.count(node: index, table: table, key: key, rows: rows) }
       }
     }
+    let isQuiet = { [cluster] in Double(cluster.simulation.now - lastScan) / 1e9 >= Self.quietSeconds }
+    if !cluster.run(seconds: Self.maxSettleSeconds, until: isQuiet) { problems.append("the sweeps did not end") }
     count("idle") { cluster.run(seconds: Self.idleSeconds) }
     count("premiere") {
       count("starting") { perform { [audience] in await audience.start(within: .seconds(startSeconds)) } }
