@@ -676,7 +676,7 @@ class Demo:
         self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from what operations cost on three nodes.")
         report = self.cluster.marquee("size", "--subscribers", "250M")
         self._show(report)
-        expect("25M streams" in report and re.search(r"In all: \d+ nodes", report), "it tells no size")
+        expect("25M streams" in report and re.search(r"In all: \d+ machines with \d+ nodes", report), "it tells no size")
 
     def open_the_doors(self):
         self.step("every node serves the viewer's pages", "The trailer gets a synopsis, and a browser signs up.")
