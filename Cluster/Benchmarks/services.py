@@ -24,6 +24,7 @@ from http_load import Load, raw
 
 VIEWERS, VIEWINGS, CIRCLES = 10_000, 70, 50
 PLAYED = 1000
+SIGNED_IN = 150
 FILM_MS = 6_000_000
 COUNTRIES = ["US", "GB", "DE", "BR", "JP"]
 PARTS = ["frame", "search", "home", "dead", "playback", "plays", "rebuilt"]
@@ -148,6 +149,11 @@ class Bench:
             "title": size("videos", "publications", "title_versions") // len(self.films),
         }
 
+    def event_bytes(self):
+        """The part `playback` has sent ten for each viewer."""
+        self.cluster.marquee("compact", "marquee", "playback_events", *self.secret)
+        return int(self.cluster.metrics(1)['marquee_table_size_bytes{keyspace="marquee",table="playback_events"}']) // (10 * VIEWERS)
+
     # The parts.
 
     def frame(self):
@@ -155,6 +161,23 @@ class Bench:
         self.measure("frame", self.each(100_000, lambda one, at: ("GET", "/api/v1/titles", None, one.token)), max_us=60, good=b"400")
         self.measure("profiles", self.each(100_000, lambda one, at: ("GET", "/api/v1/profiles", None, one.token)))
         self.measure("sessions", self.each(50_000, lambda one, at: ("GET", "/api/v1/sessions", None, one.token)))
+        self.measure("steering", self.each(100_000, lambda one, at: ("GET", "/api/v1/steering?edges=a,b,c")))
+        self.refreshes()
+
+    def refreshes(self):
+        tokens = {}
+
+        def keep(number, body):
+            tokens[number % SIGNED_IN] = json.loads(body)["refresh_token"]
+
+        def post(at, path, body):
+            return 1 + at % 3, raw("POST", f"/api/v1/{path}", body)
+
+        sign_ups = [post(at, "accounts", {"email": f"{at}@example.org", "password": "analytical engine"}) for at in range(SIGNED_IN)]
+        expect(not Load(sign_ups, 5, keep).failed, "a sign-up failed")
+        # At a rate, so that each token has been answered before its next turn, and below the nodes' limit for a client.
+        refreshes = (post(at, "sessions/refresh", {"refresh_token": tokens[at % SIGNED_IN]}) for at in range(20 * SIGNED_IN))
+        self.measure("refresh", refreshes, 240, answered=keep)
 
     def searches(self, count):
         def words(one, at):
@@ -312,6 +335,8 @@ def main():
             for part in arguments.only:
                 bench.rest()
                 getattr(bench, part)()
+            if "playback" in arguments.only:
+                disk["event"] = bench.event_bytes()
         finally:
             cluster.down()
     if arguments.output:

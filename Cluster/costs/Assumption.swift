@@ -12,6 +12,11 @@ public enum Assumption: String, CaseIterable, Sendable {
   case nodeDisk = "node-disk"
   case nodeNetwork = "node-network"
   case cores
+  case signOuts = "sign-outs"
+  case streamsPerConnection = "streams-per-connection"
+  case nodeConnections = "node-connections"
+  case edgeNetwork = "edge-network"
+  case nodes
 
   /// delivery.json is the output of `marquee delivery simulate --json`.
   private static var simulatedEdgePercent: String {
@@ -40,6 +45,11 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .nodeDisk: ("500G", 1e6...1e15, "bytes of disk per node")
     case .nodeNetwork: ("1G", 1e6...1e15, "network bits per second per node")
     case .cores: ("32", 1...4096, "cores per machine, with one node per core")
+    case .signOuts: ("1", 0...100, "% of subscribers who sign a device out on a given day")
+    case .streamsPerConnection: ("100", 1...1e6, "streams that share a load balancer's connection; 1 without one")
+    case .nodeConnections: ("1024", 1...1e6, "HTTP connections per node (limits.http_connections)")
+    case .edgeNetwork: ("10G", 1e6...1e15, "bits per second that an edge, which uses one core, serves")
+    case .nodes: ("0", 0...1e6, "nodes per datacenter, at least")
     }
   }
 
@@ -48,7 +58,7 @@ public enum Assumption: String, CaseIterable, Sendable {
   public var meaning: String { rule.meaning }
 
   func value(of text: String) throws(SizingFailure) -> Double {
-    let isCount = self == .datacenters || self == .cores
+    let isCount = [.datacenters, .cores, .nodes].contains(self)
     guard let value = Quantity.value(of: text), rule.range.contains(value), !isCount || value == value.rounded() else {
       let range = "\(Quantity.text(rule.range.lowerBound)) to \(Quantity.text(rule.range.upperBound))"
       throw SizingFailure(

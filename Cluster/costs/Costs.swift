@@ -1,4 +1,5 @@
-// What operations cost on three nodes, as `Tools/bench --services --output` writes it to `costs.json`.
+// What operations cost on three nodes, as `Tools/bench --services --output` writes it to `costs.json`, and at several
+// sizes, as `Tools/bench --scale --costs` adds it.
 
 import Base
 
@@ -9,6 +10,11 @@ public struct SizingFailure: Error, Equatable, CustomStringConvertible {
 
 public struct Costs {
   public static var builtIn: [UInt8] { PackageResources.costs_json }
+
+  /// The files of earlier releases lack these, and get the built-in ones.
+  private static let laterParts = [
+    ["scale"], ["operations", "steering"], ["operations", "refresh"], ["disk_bytes", "event"],
+  ]
 
   private let json: JSON
   /// When and where they were measured.
@@ -24,8 +30,22 @@ public struct Costs {
     origin = date + (json["machine"]?.string.map { " (\($0))" } ?? "")
   }
 
+  /// The keys under `scale`, each of which is a number of nodes.
+  var measuredSizes: [(key: String, nodes: Double)] {
+    (value(at: ["scale"])?.members ?? []).compactMap { size in
+      Double(size.key).flatMap { $0 >= 1 && $0.isFinite ? (size.key, $0) : nil }
+    }
+  }
+
+  private func value(at path: [String]) -> JSON? {
+    let isBuiltIn = Self.laterParts.contains { path.starts(with: $0) && Self.value(at: $0, in: json) == nil }
+    return Self.value(at: path, in: isBuiltIn ? try? JSON(parsing: Self.builtIn) : json)
+  }
+
+  private static func value(at path: [String], in json: JSON?) -> JSON? { path.reduce(json) { $0?[$1] } }
+
   func number(_ path: String...) throws(SizingFailure) -> Double {
-    let found = path.reduce(Optional(json)) { $0?[$1] }
+    let found = value(at: path)
     guard let number = found?.number, (0...1e12).contains(number) else {
       throw SizingFailure(description: "the costs file needs a number from 0 to 1e12 at \(path.joined(separator: "."))")
     }

@@ -5,7 +5,7 @@ import Sizing
 
 extension Command {
   private static let sizeCaveat =
-    "Clusters have run with at most a few dozen nodes, and one of more than 1,024 nodes cannot form yet."
+    "Clusters have run with at most 36 real nodes on one machine, and with 150 simulated ones."
 
   static var sizeCommand: Command {
     let assumptions = Assumption.allCases.map { assumption in
@@ -15,7 +15,7 @@ extension Command {
     let costs = OptionRule(
       name: "--costs", value: "FILE", help: "Measured costs from Tools/bench --services --output (default: built in).")
     return .reporting(
-      ["size"], "Estimates the nodes, disk, CPU and network for a number of subscribers.",
+      ["size"], "Estimates the machines, disk, CPU and network for a number of subscribers.",
       options: assumptions + [costs], notes: "Numbers may end in k, M, G, T or P."
     ) { arguments in
       let costs = try Costs(arguments.text("--costs").map { try Files.unmarked($0) } ?? Costs.builtIn)
@@ -45,8 +45,20 @@ extension Command {
     let needs = size.needs.map { need -> JSON in
       .object([
         "resource": .string(need.resource), "amount": .number(need.amount), "unit": .string(need.unit),
-        "nodes": .number(need.nodes),
+        "nodes": .number(need.nodes), "machines": .number(size.machines(for: need.nodes)),
       ])
+    }
+    let ceilings = size.ceilings.map { ceiling -> JSON in
+      .object([
+        "name": .string(ceiling.name), "subscribers": .number(ceiling.subscribers.rounded()),
+        "cause": .string(ceiling.cause),
+      ])
+    }
+    let work = Growth.Work.allCases.map { work in
+      let cost = size.growth.cost(of: work, nodes: size.nodes)
+      return JSON.Member(
+        work.rawValue,
+        .object(["operations": .number(cost.replicaOperations), "bytes": .number(cost.internodeBytes)]))
     }
     return .object([
       "datacenters": .number(size.datacenters), "nodes_per_datacenter": .number(size.nodes),
@@ -54,6 +66,7 @@ extension Command {
       "needs": .array(needs), "media_bytes": .number(size.mediaBytes),
       "media_bits_per_second": .number(size.mediaBitsPerSecond),
       "origin_bits_per_second": .number(size.originBitsPerSecond), "caveat": .string(sizeCaveat),
+      "media_copies": .number(size.mediaCopies), "ceilings": .array(ceilings), "work": .object(work),
     ])
   }
 
@@ -69,18 +82,21 @@ extension Command {
     var text = table(
       "At the peak of \(Quantity.text(size.streams)) streams: total request rates and their cost per datacenter",
       [["", "Per second", "Cores", "With clients", "Between nodes"]] + loads)
-    text += table(
-      "One datacenter needs",
-      size.needs.map { [$0.resource, Quantity.text($0.amount, $0.unit), "nodes: \(whole($0.nodes))"] })
-    for paragraph in [
-      "In all: \(whole(size.nodes * size.datacenters)) nodes on \(whole(size.machines * size.datacenters)) machines,"
-        + " \(whole(size.nodes)) on \(whole(size.machines)) in each datacenter.",
-      sizeCaveat,
-      "Media, in addition: \(Quantity.text(size.mediaBytes, "B")) in two copies; \(bits(size.mediaBitsPerSecond)) to"
-        + " viewers, \(bits(size.originBitsPerSecond)) of it from the origin.",
-      "This extrapolates linearly from three nodes. Not counted: gossip, which grows with the cluster; sign-ins,"
-        + " encoding"
-        + " and training; rows other than viewings and titles.",
+    let needs = size.needs.map {
+      [$0.resource, Quantity.text($0.amount, $0.unit), whole(size.machines(for: $0.nodes)), whole($0.nodes)]
+    }
+    text += table("One datacenter needs", [["", "Amount", "Machines", "Nodes"]] + needs)
+    let ceiling = size.ceilings.first.map {
+      "The first ceiling is at \(Quantity.text($0.subscribers)) subscribers: \($0.cause)."
+    }
+    for case let paragraph? in [
+      "In all: \(whole(size.machines * size.datacenters)) machines with \(whole(size.nodes * size.datacenters)) nodes,"
+        + " \(whole(size.machines)) with \(whole(size.nodes)) in each datacenter.",
+      ceiling,
+      "Media, in addition: \(Quantity.text(size.mediaBytes, "B")) in \(whole(size.mediaCopies)) copies;"
+        + " \(bits(size.mediaBitsPerSecond)) to viewers, \(bits(size.originBitsPerSecond)) of it from the origin.",
+      "This extrapolates from clusters of up to \(whole(size.growth.measuredNodes)) nodes. \(sizeCaveat) Not counted:"
+        + " sign-ins, billing, encoding and training; rows other than viewings, events and titles.",
     ] {
       text += TextTable.wrapped("", paragraph)
     }
