@@ -107,6 +107,8 @@ def branding(user: Recorder, directory: Path) -> None:
 
 
 def offline(user, directory):
+    for line in ("sim scale --nodes 3 --viewers 1", "sim gossip --members 64", "sim ring --members 9 --replicas"):
+        user.check(line)
     for name, text in {
         "traces/one": "0 5\n10 5\n",
         "sizes/low": "100000\n100000\n",
