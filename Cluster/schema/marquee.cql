@@ -126,7 +126,8 @@ CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMES
 CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT, what TEXT, members TEXT, title
   TEXT, PRIMARY KEY ((minute), id)) WITH default_time_to_live = 604800;
 
--- One row, from the last node that reread the whole catalogue. A node whose copy has this digest is up to date.
+-- Row 0 is from the last node that reread the whole catalogue: a copy with that digest is up to date. Row 1 says when
+-- the last such sweep began.
 CREATE TABLE IF NOT EXISTS catalog_digest (id INT PRIMARY KEY, digest BIGINT, began_at TIMESTAMP);
 
 -- A title's images: a partition for each kind, width and format (a variant, such as poster-320.webp). origin is editor
