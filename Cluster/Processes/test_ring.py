@@ -1,7 +1,6 @@
 """The replica map equals the one that a stock driver computes."""
 
 import pytest
-
 from ring_oracle import count_differences
 from scale_runs import marquee
 
