@@ -59,7 +59,8 @@ struct AuditedAccount {
       // Fees are the provider's word; `checkPayments` holds them against it.
       found["provider", default: 0] &+= found.removeValue(forKey: "fees") ?? 0
       for account in Set(found.keys).union((due[currency] ?? [:]).keys).sorted() {
-        let (booked, wanted) = (found[account] ?? 0, due[currency]?[account] ?? 0)
+        let booked = found[account] ?? 0
+        let wanted = due[currency]?[account] ?? 0
         expect(booked == wanted, "\(account) has \(booked) in \(currency), and should have \(wanted)")
       }
     }
@@ -110,7 +111,9 @@ struct AuditedAccount {
 
   mutating func checkDocuments() {
     for (place, document) in zip(Int64(1)..., documents) {
-      let (total, tax, rule) = (document.number("total"), document.number("tax"), document["tax_rule"] ?? .null)
+      let total = document.number("total")
+      let tax = document.number("tax")
+      let rule = document["tax_rule"] ?? .null
       let lines = (document["lines"]?.array ?? []).reduce(0) { $0 &+ $1.number("amount") }
       expect(
         lines == (rule["is_included"] == true ? total : total &- tax), "the lines of document \(place) do not sum to it"
@@ -139,9 +142,8 @@ struct AuditedAccount {
         underWay.append("payment \(place) is pending")
       }
       guard payment["state"] == "succeeded" else { continue }
-      let (invoice, refunded) = (
-        payment.number("invoice"), payment.refunded("succeeded") &+ payment.refunded("pending")
-      )
+      let invoice = payment.number("invoice")
+      let refunded = payment.refunded("succeeded") &+ payment.refunded("pending")
       // A charge that matched no invoice after a restore has gone to the account's credit in full.
       let total = invoice == 0 ? 0 : document(invoice)?.number("total")
       expect(

@@ -128,7 +128,9 @@ final class CatalogIndex {
     let now = world.clock.wallMilliseconds
     if abs(now - followedUntil) > 4 * Self.lateness {
       // The clock has jumped, or the store was away for long.
-      (followedUntil, checkedUntil, seen) = (now, now - Self.lateness, [])
+      followedUntil = now
+      checkedUntil = now - Self.lateness
+      seen = []
       doubt()
     }
     let from = (followedUntil - Self.overlap - Self.maxSharedMilliseconds) / Self.firstGrid * Self.firstGrid

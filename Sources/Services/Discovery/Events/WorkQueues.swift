@@ -170,7 +170,7 @@ final class WorkQueues<Message: ByteCodable> {
     return state
   }
 
-  /// - Returns: the time of the first message that found no room.
+  /// - Returns: the time of the first message that did not fit.
   private func read(_ hour: Hour, from: Int64, of queue: Int, into state: Owned) async throws -> Int64? {
     var stop: Int64?
     try await session.scan(

@@ -136,8 +136,8 @@ public struct Steering {
     var seen: Set<UInt64> = []
     for bits in lengths where bits <= 8 * address.count && matches.count < Self.maxCandidates {
       guard let keys = servers[Network(address, bits: bits)] else { continue }
-      let room = Self.maxCandidates - matches.count
-      let start = keys.count > room ? start(in: keys, for: address, room: room) : 0
+      let limit = Self.maxCandidates - matches.count
+      let start = keys.count > limit ? start(in: keys, for: address, limit: limit) : 0
       for offset in keys.indices {
         guard matches.count < Self.maxCandidates else { break }
         let key = keys[(start + offset) % keys.count]
@@ -149,12 +149,12 @@ public struct Steering {
 
   /// Where a client's share of too many edges begins. Neighbouring clients get the same share, and it begins with a
   /// whole site if that fits.
-  private func start(in keys: [UInt64], for address: [UInt8], room: Int) -> Int {
+  private func start(in keys: [UInt64], for address: [UInt8], limit: Int) -> Int {
     let neighbourhood = Network(address, bits: address.count == 4 ? 24 : 48)
     let index = Int(neighbourhood.key % UInt64(keys.count))
     let site = edges[keys[index]]?.site ?? ""
     let first = keys.partitionPoint { (edges[$0]?.site ?? "") < site }
-    return index - first < room ? first : index
+    return index - first < limit ? first : index
   }
 
   private func position(of edge: Edge, in keys: [UInt64]) -> Int {

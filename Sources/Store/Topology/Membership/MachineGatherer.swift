@@ -14,7 +14,7 @@ final class MachineGatherer {
   private static let patience = Duration.seconds(30)
   /// A request that is not repeated for this long is forgotten.
   private static let maxSilence = Duration.seconds(15)
-  /// Further machines wait until there is room. With `Arrival`'s limits, this bounds the memory used.
+  /// Further machines have to ask again. With `Arrival`'s limits, this bounds the memory used.
   private static let maxMachines = 256
   /// Further machines join in the next move.
   private static let maxNodesInMove = 256

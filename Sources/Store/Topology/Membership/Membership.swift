@@ -213,7 +213,7 @@ public final class Membership {
     let snapshot = metadata.snapshot
     // Nobody has joined or left since the first table was made: there is one ring.
     guard snapshot.topology.leastEpoch > 0, hostID != snapshot.localHostID else { return false }
-    // One that was frozen while it was removed goes on where it stopped. Whoever asks has said hello before.
+    // One that was frozen while it was removed goes on where it stopped. A node says hello before it asks.
     guard snapshot.member(hostID) != nil else { return greetedEpochs[hostID] != nil }
     return knownEpoch(of: hostID) < snapshot.topology.leastEpoch
   }
