@@ -1,5 +1,6 @@
 // The faults of whole machines. A machine joins, leaves or is replaced under load. At a random step of that move, a
-// machine or a datacenter fails, or all nodes restart at once. The seed's other faults go on meanwhile.
+// machine or a datacenter fails, or all nodes restart at once. Half of the joins get a second machine while they
+// stream. The seed's other faults go on meanwhile.
 
 import Base
 import Checkers
@@ -24,8 +25,8 @@ final class MachineDrill {
   private var cluster: SimulatedCluster { faults.cluster }
   /// Losing the disks of two machines could lose acknowledged writes, and the metadata log.
   private var hasLostDisks = false
-  /// The machine that joins or leaves.
-  private var mover: Int?
+  /// The machines that join or leave.
+  private var movers: [Int?] = []
   private(set) var isOver = false
   /// What has happened, for the run's report.
   private(set) var events: [String] = []
@@ -71,18 +72,30 @@ final class MachineDrill {
     let hasSpare = cluster.machines.count { $0[0].datacenter == datacenter } > cluster.swarm.factor
     if move == .drain, hasSpare {
       note("drain")
-      mover = machine[0].machine
+      movers.append(machine[0].machine)
       drain(machine)
     } else if move == .replace, mayLoseDisks(of: machine) {
       note("replace")
       loseDisks(of: machine)
       start(machine)
     } else {
-      note("join")
-      let added = cluster.addMachine(datacenter: datacenter)
-      mover = added[0].machine
-      start(added)
+      join(datacenter: datacenter)
+      if faults.random.oneIn(2) { joinDuringMove() }
     }
+  }
+
+  private func join(datacenter: Int, isAtOnce: Bool = false) {
+    note("join")
+    let added = cluster.addMachine(datacenter: datacenter)
+    movers.append(added[0].machine)
+    if isAtOnce { for host in added { faults.restart(host) } } else { start(added) }
+  }
+
+  private func joinDuringMove() {
+    guard cluster.hosts.contains(where: { $0.node?.metadata.snapshot.topology.transition != nil }) else {
+      return after(10_000_000) { [self] in joinDuringMove() }
+    }
+    join(datacenter: pick(cluster.machines)[0].datacenter, isAtOnce: true)
   }
 
   /// Its nodes come back empty, and join again.
@@ -153,7 +166,7 @@ final class MachineDrill {
   }
 
   private func mayLoseDisks(of machine: [SimulatedHost]) -> Bool {
-    !hasLostDisks && machine[0].machine != mover && !machine.contains(where: \.hasDiskTrouble)
+    !hasLostDisks && !movers.contains(machine[0].machine) && !machine.contains(where: \.hasDiskTrouble)
   }
 
   private func loseDisks(of machine: [SimulatedHost]) {

@@ -1,5 +1,5 @@
-// What a node does while the ring changes: it fetches the rows that it gains, and before it goes it hands over what it
-// owes.
+// What a node does when the ring changes: it deletes the rows that it has given up, and before it leaves it hands off
+// what it owes.
 
 import Base
 import Data
@@ -10,50 +10,6 @@ import Ring
 import Storage
 
 extension Node {
-  /// Fetches what this node gains while a transition is at that, from the beginning if it was started anew.
-  func fill() {
-    guard let transition = metadata.snapshot.topology.transition, transition.step == .filling else {
-      return refill.stop()
-    }
-    let local = metadata.snapshot.localHostID
-    let hosts = TransitionHosts(transition, in: metadata.snapshot)
-    guard hosts.gaining.contains(local), !transition.ready.contains(local) else { return }
-    guard settling == (transition.since, true) else { return settle(hosts.sources, transition.since) }
-    refill.start(epoch: transition.since, share) { [unowned self] in
-      // What others do not keep for this node any more must outlive a power loss here.
-      store.afterSync { [self] failure in
-        if failure != nil { return fill() }
-        log.info("finished streaming data to this node", ["partitions": "\(filling.partitions)"])
-        membership.tell(loadBytes: loadBytes)
-        metadataService.topology.isReady(since: transition.since)
-      }
-    }
-  }
-
-  /// What was decided under the old ring alone must be among the rows before these are fetched: who has accepted it may
-  /// be about to go.
-  private func settle(_ hosts: Set<UUID>, _ epoch: UInt32) {
-    guard settling.epoch != epoch else { return }
-    settling = (epoch, false)
-    serialCalls.settle(hosts.sorted()) { [self] isDone in
-      guard settling.epoch == epoch else { return }
-      settling = (isDone ? epoch : 0, isDone)
-      if isDone { return fill() }
-      _ = world.timers.schedule(after: .seconds(1)) { [weak self] in self?.fill() }
-    }
-  }
-
-  private var share: [Filling.Share] {
-    log.info("streaming data to this node")
-    return replicatedTables.flatMap { table, map, local in
-      [false, true].map { isHeld in
-        Filling.Share(
-          keyspace: table.keyspace, table: table.id, ranges: map.fetchedRanges(of: local, isHeld: isHeld),
-          isHeld: isHeld)
-      }
-    }
-  }
-
   /// Each with its replicas, and this node's place among their members.
   var replicatedTables: [(table: Table, map: ReplicaMap, local: Int)] {
     let snapshot = metadata.snapshot

@@ -51,9 +51,8 @@ public final class Node {
   public let metadataService: MetadataService
   let levelRaiser: LevelRaiser
   let repairParts: RepairParts
-  /// Fetches the ranges that this node gains.
-  let refill: Refill
-  public var filling: Filling { refill.filling }
+  private let streamer: RangeStreamer
+  public var filling: Filling { streamer.filling }
   var rebuilding: Rebuilding
   let cql: CQLListener
   private var secondTimer: RepeatingTimer?
@@ -76,8 +75,6 @@ public final class Node {
   let endpoints: MemberEndpoints
   /// Set by `start`.
   private(set) weak var services: NodeServices?
-  /// The transition for which what is half done is being brought to its end elsewhere, or was.
-  var settling = (epoch: UInt32(0), isDone: false)
   /// It leaves the cluster, and takes no more requests.
   public internal(set) var isRetiring = false
   /// None is under way any more.
@@ -140,7 +137,7 @@ public final class Node {
     repairParts = RepairParts(
       parts.repairContext(metadata, peers, coordinator), replica: replica, serial: serialReplica, hints: hints,
       batchlog: batchlog, onRollback: parts.rebuild)
-    refill = repairParts.refill(parts.filling(coordinator, replica, metadata))
+    streamer = parts.streamer(repairParts.refill(parts.filling(coordinator, replica, metadata)), serialCalls, metadata)
     rebuilding = Rebuilding(refill: repairParts.refill(parts.filling(coordinator, replica, metadata)))
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
@@ -203,7 +200,7 @@ public final class Node {
     switch change {
     case .schema(let old):
       schemaChanged(from: old)
-      fill()
+      streamer.update()
       if store.quarantine.hasGaps { rebuild() }
       if old.topology != metadata.snapshot.topology { tidy() }
       if !metadataService.joiner.isLeftOut { lastRefusal = nil }
@@ -283,7 +280,7 @@ public final class Node {
       }
     }
     rollbacks.start()
-    fill()
+    streamer.update()
     secondTimer = world.timers.every(.seconds(1)) { [unowned self] in
       recover()
       rebuild()
@@ -371,7 +368,7 @@ public final class Node {
     metadataService.stop()
     secondTimer?.stop()
     loadTimer?.stop()
-    refill.stop()
+    streamer.stop()
     rebuilding.refill.stop()
     repairs.stop()
     rollbacks.stop()

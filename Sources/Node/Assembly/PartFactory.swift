@@ -197,4 +197,14 @@ final class PartFactory {
       facts: facts, clockSkew: clockSkew, isPersonal: { personal.original(of: $0) != nil },
       hashPassword: { passwords.hash($0, from: "", completion: $1) })
   }
+
+  func streamer(_ refill: Refill, _ serialCalls: SerialCalls, _ metadata: Metadata) -> RangeStreamer {
+    RangeStreamer(
+      refill: refill, serialCalls: serialCalls, store: store, metadata: metadata, timers: world.timers, log: log
+    ) { since in
+      guard let node = self.node else { return }
+      node.membership.tell(loadBytes: node.loadBytes)
+      node.metadataService.topology.isReady(since: since)
+    }
+  }
 }

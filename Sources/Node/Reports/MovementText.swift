@@ -63,6 +63,9 @@ struct MovementText {
     }
     if transition.leaving.isEmpty { return "\(subject) \(verb) joining" }
     let old = names(transition.leaving)
+    if transition.resumes != nil {
+      return "\(subject) \(verb) joining, and \(old) \(transition.leaving.count == 1 ? "is" : "are") being removed"
+    }
     return subject == old ? "\(subject) \(verb) being rebuilt" : "\(subject) \(verb) replacing \(old)"
   }
 

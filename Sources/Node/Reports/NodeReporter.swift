@@ -76,7 +76,7 @@ final class NodeReporter {
     if controls.isDraining || node.isShuttingDown { return .draining }
     let local = node.metadata.snapshot.localHostID
     let transition = node.metadata.snapshot.topology.transition
-    if transition?.leaving.contains(local) ?? false { return .leaving }
+    if transition?.isLeaving(local) ?? false { return .leaving }
     if node.metadataService.joiner.isKeptOut || (transition?.isJoining(local) ?? false) { return .joining }
     return node.isServing ? .normal : .starting
   }

@@ -123,7 +123,7 @@ public struct RingReport: Equatable, Sendable {
     for index in lines.indices {
       let member = snapshot.members[index].hostID
       if transition?.isJoining(member) ?? false { lines[index].state = .joining }
-      if transition?.leaving.contains(member) ?? false { lines[index].state = .leaving }
+      if transition?.isLeaving(member) ?? false { lines[index].state = .leaving }
     }
     lines.sort { ($0.datacenter, $0.address) < ($1.datacenter, $1.address) }
   }

@@ -14,7 +14,7 @@ public struct DataHosts: Hashable, Sendable {
   /// Host ids of those who have left, and are not taken in again.
   public var left: [UUID] = []
   private static let maxLeft = 1_000
-  /// One at a time; those who come to it in time go through it together.
+  /// All nodes that move at the same time share it.
   public var transition: Transition?
   /// Who has an older schema would ask the wrong replicas, and is refused by them.
   public var leastEpoch: UInt32 = 0
@@ -36,7 +36,7 @@ public struct DataHosts: Hashable, Sendable {
 
   /// A member with the tokens that it was given, whatever it says of itself.
   public func placed(_ member: Member) -> Member {
-    let places = (transition?.joining ?? []) + joined
+    let places = (transition?.newcomers ?? []) + joined
     guard let place = places.first(where: { $0.hostID == member.hostID }) else { return member }
     var member = member
     member.tokens = place.tokens
@@ -54,6 +54,12 @@ public struct DataHosts: Hashable, Sendable {
   public func admits(_ hostID: UUID) -> Bool {
     if left.contains(hostID) { return false }
     return ids.isEmpty || ids.contains(hostID) || transition?.isJoining(hostID) ?? false
+  }
+
+  /// Whether these nodes can be added to the move that is under way.
+  public func accepts(_ addition: Transition.Addition) -> Bool {
+    transition?.accepts(addition) == true && addition.leaving.allSatisfy(ids.contains)
+      && !addition.joining.contains { admits($0.hostID) || left.contains($0.hostID) }
   }
 
   /// The next epoch's; nil where there is nothing to do.
@@ -75,12 +81,17 @@ public struct DataHosts: Hashable, Sendable {
       if newcomers.contains(where: { admits($0.hostID) }) { throw SchemaConflict(.membersMove) }
       let asked = Transition(joining: newcomers, leaving: dead, isLost: !dead.isEmpty, since: epoch + 1)
       return try beginning(asked, members)
+    case .extend(let addition, let since):
+      guard transition?.since == since, accepts(addition) else { throw SchemaConflict(.membersMove) }
+      next.transition?.addition = addition
+      next.transition?.addition?.since = epoch + 1
+      return next
     case .leave(let hostIDs, let isLost):
-      let leaving = transition?.isLost == isLost ? transition?.leaving ?? [] : []
+      var leaving = transition?.isLost == isLost ? transition?.leaving ?? [] : []
+      if let addition = transition?.addition, addition.isLost == isLost { leaving += addition.leaving }
       if hostIDs.allSatisfy({ left.contains($0) || leaving.contains($0) }) { return nil }
       if let transition, hostIDs.contains(where: transition.isJoining), transition.step != .reading {
-        next.transition = nil
-        return next
+        return try applying(.giveUp(since: transition.since(forNewcomers: hostIDs)), epoch: epoch, members: members)
       }
       return try beginning(Transition(leaving: hostIDs, isLost: isLost, since: epoch + 1), members)
     case .abandon(let hostIDs):
@@ -98,6 +109,9 @@ public struct DataHosts: Hashable, Sendable {
       }
       next.transition = transition.next(since: epoch + 1)
       if next.transition == nil { next.end(transition) }
+      return next
+    case .giveUp(let since) where transition?.addition?.since == since:
+      next.transition?.addition = nil
       return next
     case .giveUp(let since):
       guard let transition, transition.since == since, transition.step != .reading else { return nil }
@@ -169,6 +183,8 @@ public enum HostsChange: Equatable, Sendable {
   case arrive(Arrival)
   /// These nodes join in one move, in which these dead ones leave.
   case admit([Member], replacing: [UUID])
+  /// Adds nodes to the move whose streaming began with this epoch. Only the leader proposes it.
+  case extend(Transition.Addition, since: UInt32)
   /// All of these or none.
   /// - Parameter isLost: they are dead, and others say so.
   case leave([UUID], isLost: Bool)
@@ -255,6 +271,10 @@ extension HostsChange {
       for member in newcomers { member.encode(to: &writer) }
       writer.count(dead.count)
       for hostID in dead { writer.uuid(hostID) }
+    case .extend(let addition, let since):
+      writer.uint8(10)
+      addition.encodeNodes(to: &writer)
+      writer.uint32(since)
     }
   }
 
@@ -276,6 +296,7 @@ extension HostsChange {
       var newcomers: [Member] = []
       for _ in 0..<(try reader.count(max: DataHosts.maxHosts)) { newcomers.append(try Member(from: &reader)) }
       self = .admit(newcomers, replacing: try Self.hostIDs(from: &reader))
+    case 10: self = .extend(try Transition.Addition(nodesFrom: &reader), since: try reader.uint32())
     default: throw .badValue("topology change")
     }
   }

@@ -46,7 +46,7 @@ public struct SchemaChange: Equatable, Sendable {
     case .alterTable(.setMask), .renameTable, .createType, .addField, .renameFields, .dropType, .createIndex,
       .dropIndex, .createView, .alterView, .dropView:
       .three
-    case .hosts(.arrive), .hosts(.admit): .four
+    case .hosts(.arrive), .hosts(.admit), .hosts(.extend): .four
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .alterTable, .dropTable, .truncateTable, .hosts, .takeOver,
       .role, .raiseLevel:
       .initial

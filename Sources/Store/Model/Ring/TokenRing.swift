@@ -31,13 +31,14 @@ public final class TokenRing: Sendable {
         replicas: replicas(from: ends, placement, without: absent),
         factors: Factors(placement, datacenters: datacenters))
     }
-    let newcomers = members.indices.filter { transition?.isJoining(members[$0].hostID) ?? false }
-    let leavers = Set(members.indices.filter { transition?.leaving.contains(members[$0].hostID) ?? false })
-    let after = side(placement, leavers)
+    let newcomers = indices(of: transition?.newcomers.map(\.hostID))
+    let leavers = indices(of: transition?.leaving)
+    let announced = indices(of: transition?.addition?.joining.map(\.hostID))
+    let after = side(placement, leavers.union(announced))
     var now = after
     var handover: Handover?
     if let transition {
-      let before = side(former, Set(newcomers))
+      let before = side(former, newcomers)
       if transition.step != .reading { now = before }
       if before != after {
         handover = Handover(before, after, transition.step, lost: transition.isLost ? leavers : [])
@@ -46,6 +47,11 @@ public final class TokenRing: Sendable {
     return ReplicaMap(
       members: members, factors: now.factors, tokens: ends.map { tokens[$0].token }, replicas: now.replicas,
       handover: handover)
+  }
+
+  private func indices(of hostIDs: [UUID]?) -> Set<Int> {
+    guard let wanted = hostIDs.map(Set.init) else { return [] }
+    return Set(members.indices.filter { wanted.contains(members[$0].hostID) })
   }
 
   /// - Parameter absent: members that are passed over.

@@ -27,6 +27,24 @@ public struct Transition: Hashable, Sendable {
     }
   }
 
+  /// Nodes that are to be added to a move that is streaming. They do not affect placement until `next`.
+  public struct Addition: Hashable, Sendable {
+    public var joining: [Member]
+    public var leaving: [UUID]
+    public var isLost: Bool
+    /// The epoch that announced it.
+    public var since: UInt32 = 0
+
+    public init(joining: [Member] = [], leaving: [UUID] = [], isLost: Bool = false) {
+      self.joining = joining
+      self.leaving = leaving
+      self.isLost = isLost
+    }
+  }
+
+  /// A move ends when all its nodes are done, so only the removal of dead nodes makes it larger than this.
+  public static let maxMovers = 256
+
   /// Who comes.
   public private(set) var joining: [Member]
   /// Who goes.
@@ -41,6 +59,9 @@ public struct Transition: Hashable, Sendable {
   public var settled: UInt32?
   /// Who has said in this step that it has what it gains, or has handed over what it owed.
   public var ready: [UUID] = []
+  public var addition: Addition?
+  /// The epoch of the streaming step that the last addition interrupted. No write has skipped a new replica since then.
+  public private(set) var resumes: UInt32?
 
   public init(joining: [Member] = [], leaving: [UUID] = [], isLost: Bool = false, since: UInt32) {
     self.joining = joining
@@ -55,14 +76,47 @@ public struct Transition: Hashable, Sendable {
   }
 
   /// What everybody who matters must know before it goes on.
-  public var latest: UInt32 { settled ?? since }
+  public var latest: UInt32 { addition?.since ?? settled ?? since }
+
+  /// The joining nodes, with those of the addition.
+  public var newcomers: [Member] { joining + (addition?.joining ?? []) }
 
   /// Where a keyspace's copies were, if they are to be others.
   public func former(of keyspace: String) -> Placement? {
     respread.flatMap { $0.keyspace == keyspace ? $0.before : nil }
   }
 
-  public func isJoining(_ hostID: UUID) -> Bool { joining.contains { $0.hostID == hostID } }
+  public func isJoining(_ hostID: UUID) -> Bool { newcomers.contains { $0.hostID == hostID } }
+
+  public func isLeaving(_ hostID: UUID) -> Bool {
+    leaving.contains(hostID) || addition?.leaving.contains(hostID) == true
+  }
+
+  /// The epoch that names the part to abort if these newcomers cannot join: the addition, or else the whole move.
+  public func since(forNewcomers hostIDs: [UUID]) -> UInt32 {
+    guard let addition, !joining.contains(where: { hostIDs.contains($0.hostID) }) else { return since }
+    return addition.since
+  }
+
+  /// Joins go with joins and departures with departures. Neither may delay the removal of a dead node, but that can be
+  /// added to a join or to another removal.
+  public func accepts(_ other: Addition) -> Bool {
+    guard step == .filling, addition == nil, respread == nil, !other.leaving.contains(where: leaving.contains) else {
+      return false
+    }
+    if other.isLost { return isLost || leaving.isEmpty }
+    let movers = joining.count + leaving.count + other.joining.count + other.leaving.count
+    return !isLost && joining.isEmpty == other.joining.isEmpty && movers <= Self.maxMovers
+  }
+
+  /// One move for both, which sends writes to all their new replicas.
+  public func adding(_ other: Addition, since: UInt32) -> Transition {
+    var both = Transition(
+      joining: joining + other.joining, leaving: leaving + other.leaving, isLost: isLost || other.isLost, since: since)
+    both.step = .writing
+    both.resumes = self.since
+    return both
+  }
 
   /// Whether others have to be refused before the next step: those that would write past who gains a range, and those
   /// that would read from who gives one up.
@@ -70,6 +124,7 @@ public struct Transition: Hashable, Sendable {
 
   /// The next step; nil behind the last.
   public func next(since: UInt32) -> Transition? {
+    if let addition { return adding(addition, since: since) }
     guard let step = Step(rawValue: step.rawValue + 1) else { return nil }
     var next = self
     next.step = step
@@ -98,41 +153,66 @@ public struct Transition: Hashable, Sendable {
 
 extension Transition {
   static let maxHosts = 10_000
+  /// Set in the step's byte if `resumes` and `addition` follow, which needs feature level 4.
+  private static let extendedFlag: UInt8 = 0x80
 
   public func encode(to writer: inout ByteWriter) {
-    writer.count(joining.count)
-    for member in joining { member.encode(to: &writer) }
-    writer.count(leaving.count)
-    for host in leaving { writer.uuid(host) }
-    writer.flag(isLost)
+    Addition(joining: joining, leaving: leaving, isLost: isLost).encodeNodes(to: &writer)
     writer.flag(respread != nil)
     if let respread {
       writer.lengthPrefixed(respread.keyspace)
       respread.before.encode(to: &writer)
     }
-    writer.uint8(step.rawValue)
+    let isExtended = resumes != nil || addition != nil
+    writer.uint8(step.rawValue | (isExtended ? Self.extendedFlag : 0))
     writer.uint32(since)
     writer.uint32(settled ?? 0)
     writer.count(ready.count)
     for host in ready { writer.uuid(host) }
+    guard isExtended else { return }
+    writer.uint32(resumes ?? 0)
+    writer.flag(addition != nil)
+    guard let addition else { return }
+    addition.encodeNodes(to: &writer)
+    writer.uint32(addition.since)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    var joining: [Member] = []
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { joining.append(try Member(from: &reader)) }
-    var leaving: [UUID] = []
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { leaving.append(try reader.uuid()) }
-    let isLost = try reader.flag()
+    let nodes = try Addition(nodesFrom: &reader)
     var respread: Respread?
     if try reader.flag() {
       respread = Respread(keyspace: try reader.lengthPrefixedString(), before: try Placement(from: &reader))
     }
-    guard let step = Step(rawValue: try reader.uint8()) else { throw .badValue("topology change step") }
-    self.init(joining: joining, leaving: leaving, isLost: isLost, since: try reader.uint32())
+    let stepByte = try reader.uint8()
+    guard let step = Step(rawValue: stepByte & ~Self.extendedFlag) else { throw .badValue("topology change step") }
+    self.init(joining: nodes.joining, leaving: nodes.leaving, isLost: nodes.isLost, since: try reader.uint32())
     self.respread = respread
     self.step = step
     let settled = try reader.uint32()
     self.settled = settled == 0 ? nil : settled
     for _ in 0..<(try reader.count(max: Self.maxHosts)) { ready.append(try reader.uuid()) }
+    guard stepByte & Self.extendedFlag != 0 else { return }
+    let resumes = try reader.uint32()
+    self.resumes = resumes == 0 ? nil : resumes
+    guard try reader.flag() else { return }
+    addition = try Addition(nodesFrom: &reader)
+    addition?.since = try reader.uint32()
+  }
+}
+
+extension Transition.Addition {
+  public func encodeNodes(to writer: inout ByteWriter) {
+    writer.count(joining.count)
+    for member in joining { member.encode(to: &writer) }
+    writer.count(leaving.count)
+    for host in leaving { writer.uuid(host) }
+    writer.flag(isLost)
+  }
+
+  public init(nodesFrom reader: inout ByteReader) throws(DecodeError) {
+    self.init()
+    for _ in 0..<(try reader.count(max: Transition.maxHosts)) { joining.append(try Member(from: &reader)) }
+    for _ in 0..<(try reader.count(max: Transition.maxHosts)) { leaving.append(try reader.uuid()) }
+    isLost = try reader.flag()
   }
 }

@@ -76,7 +76,7 @@ public final class Joiner {
 
   private func previousOwnerOfAddress(in topology: DataHosts) -> UUID? {
     guard replacedNode == nil else { return nil }
-    return topology.ids.first { topology.transition?.leaving.contains($0) != true && reports.hadThisAddress($0) }
+    return topology.ids.first { topology.transition?.isLeaving($0) != true && reports.hadThisAddress($0) }
   }
 
   /// Asks for a share of the rows. Each epoch that omits this node repeats the request.
@@ -107,7 +107,7 @@ public final class Joiner {
       transition.isJoining(snapshot.localHostID)
     else { return }
     isUnable = true
-    requester.change(.giveUp(since: transition.since))
+    requester.change(.giveUp(since: transition.since(forNewcomers: [snapshot.localHostID])))
   }
 
   public func storesAgain() {

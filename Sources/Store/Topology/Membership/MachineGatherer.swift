@@ -16,8 +16,6 @@ final class MachineGatherer {
   private static let maxSilence = Duration.seconds(15)
   /// Further machines have to ask again. With `Arrival`'s limits, this bounds the memory used.
   private static let maxMachines = 256
-  /// Further machines join in the next move.
-  private static let maxNodesInMove = 256
 
   private struct Request {
     var member: Member
@@ -32,6 +30,8 @@ final class MachineGatherer {
     var requests: [String: Request] = [:]
     /// Shared by the machines that join together.
     var proposal: Proposal?
+    /// The dead nodes that it replaces in the proposal.
+    var proposedDead: [UUID] = []
   }
 
   private final class Proposal {
@@ -69,7 +69,7 @@ final class MachineGatherer {
     guard isComplete(machines[index]) else { throw SchemaConflict(.membersMove) }
     // Judged again with each request, because a node that was to be replaced may be back.
     let own = try move(of: machines[index])
-    guard let proposal = machines[index].proposal, isCurrent(proposal), own.replaced == proposal.move.replaced,
+    guard let proposal = machines[index].proposal, isCurrent(proposal), own.replaced == machines[index].proposedDead,
       proposal.move.newcomers.contains(where: { $0.hostID == member.hostID })
     else {
       propose(own, of: index)
@@ -88,7 +88,7 @@ final class MachineGatherer {
 
   private func forgetOldRequests() {
     let now = world.clock.now
-    let joining = Set(metadata.snapshot.topology.transition?.joining.map(\.hostID) ?? [])
+    let joining = Set(metadata.snapshot.topology.transition?.newcomers.map(\.hostID) ?? [])
     for index in machines.indices {
       machines[index].requests = machines[index].requests.filter { _, request in
         now < request.heard + Self.maxSilence && !joining.contains(request.member.hostID)
@@ -123,29 +123,39 @@ final class MachineGatherer {
     return try MachineMove(arrivals, members: snapshot.members, isAlive: metadata.isAlive)
   }
 
-  /// Whether the ring is unchanged, and all its newcomers still want to join.
+  /// Whether the ring is unchanged, its newcomers still want to join, and those that they replace are still down.
   private func isCurrent(_ proposal: Proposal) -> Bool {
     let asking = Set(machines.filter { $0.proposal === proposal }.flatMap(\.requests.values).map(\.member.hostID))
     return proposal.basis == metadata.snapshot.members.map(\.hostID)
       && asking.isSuperset(of: proposal.move.newcomers.map(\.hostID))
+      && !proposal.move.replaced.contains(where: metadata.isAlive)
   }
 
-  /// Plans the machine's move. A plain join takes along other machines that are waiting.
+  /// Plans the machine's move, which takes along other waiting machines of its kind. Two replacements could not run one
+  /// after the other, because each has the other's dead nodes among its sources.
   private func propose(_ own: MachineMove, of index: Int) {
     let snapshot = metadata.snapshot
-    let mustWait = own.replaced.isEmpty && snapshot.topology.transition != nil
-    guard !mustWait, !isPlacing || own.unplaced.isEmpty else { return }
+    let isJoin = own.replaced.isEmpty
+    let fits = { [checks] (newcomers: [Member]) in
+      guard snapshot.topology.transition == nil else {
+        return checks.canExtend(by: Transition.Addition(joining: newcomers))
+      }
+      return newcomers.count <= max(Transition.maxMovers, own.newcomers.count)
+    }
+    guard !isJoin || fits(own.newcomers), !isPlacing || own.unplaced.isEmpty else { return }
     let proposal = Proposal(own, basis: snapshot.members.map(\.hostID))
     machines[index].proposal = proposal
-    for other in machines.indices where other != index && own.replaced.isEmpty {
-      guard proposal.move.unplaced.count + machines[other].requests.count <= Self.maxNodesInMove,
-        isComplete(machines[other]), let move = try? move(of: machines[other]), move.replaced.isEmpty,
-        !move.unplaced.contains(where: { proposal.move.unplaced.contains(where: $0.hasAddress) })
+    machines[index].proposedDead = own.replaced
+    for other in machines.indices where other != index && isComplete(machines[other]) {
+      guard let move = try? move(of: machines[other]), move.replaced.isEmpty == isJoin,
+        !move.overlaps(proposal.move), !isPlacing || move.unplaced.isEmpty,
+        !isJoin || fits(proposal.move.newcomers + move.newcomers)
       else { continue }
       proposal.move.add(move)
       machines[other].proposal = proposal
+      machines[other].proposedDead = move.replaced
     }
-    guard !own.unplaced.isEmpty else { return }
+    guard !proposal.move.unplaced.isEmpty else { return }
     let place = { @Sendable [move = proposal.move, members = snapshot.members] in move.placing(among: members) }
     do {
       try world.workers.run(place) { [weak self] placed in

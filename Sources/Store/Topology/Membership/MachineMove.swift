@@ -49,8 +49,17 @@ struct MachineMove: Sendable {
     }
   }
 
-  /// Adds the nodes of a machine that replaces nothing.
-  mutating func add(_ other: MachineMove) { unplaced += other.unplaced }
+  /// Whether both claim an address or a dead node.
+  func overlaps(_ other: MachineMove) -> Bool {
+    replaced.contains(where: other.replaced.contains)
+      || newcomers.contains { other.newcomers.contains(where: $0.hasAddress) }
+  }
+
+  mutating func add(_ other: MachineMove) {
+    placed += other.placed
+    unplaced += other.unplaced
+    replaced += other.replaced
+  }
 
   /// Chooses the missing tokens, node by node. This takes seconds in a large ring.
   func placing(among members: [Member]) -> MachineMove {

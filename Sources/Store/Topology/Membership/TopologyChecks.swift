@@ -31,6 +31,7 @@ struct TopologyChecks {
         throw SchemaConflict(.addressTaken, other: "\(other)")
       }
       if !snapshot.topology.admits(member.hostID) { member.tokens = snapshot.ring.tokens(for: member) }
+      if let extended = try extending(Transition.Addition(joining: [member])) { return extended }
       try check(Transition(joining: [member], since: 0))
       return .join(member)
     case .replace(let name, var member):
@@ -38,8 +39,11 @@ struct TopologyChecks {
       guard let other = try replaceable(name, by: member) else { return try checked(.join(member)) }
       // Its ranges are the newcomer's, so that nothing moves between the others.
       member.tokens = snapshot.member(other)?.tokens ?? member.tokens
-      return .replace("\(other)", by: member)
+      let addition = Transition.Addition(joining: [member], leaving: [other], isLost: true)
+      return try extending(addition) ?? .replace("\(other)", by: member)
     case .admit(let newcomers, let dead):
+      let addition = Transition.Addition(joining: newcomers, leaving: dead, isLost: !dead.isEmpty)
+      if let extended = try extending(addition) { return extended }
       try check(Transition(joining: newcomers, leaving: dead, isLost: !dead.isEmpty, since: 0))
     case .leave(let hostIDs, let isLost):
       guard hostIDs.allSatisfy({ snapshot.member($0) != nil }) else { throw SchemaConflict(.memberMissing) }
@@ -48,19 +52,40 @@ struct TopologyChecks {
       if let current, hostIDs.contains(where: current.isJoining) { break }
       if isLost, hostIDs.contains(where: metadata.isAlive) { throw SchemaConflict(.memberLives) }
       let asked = Transition(leaving: hostIDs, isLost: isLost, since: 0)
-      let transition = current?.joined(by: asked) ?? asked
-      try check(transition)
+      let addition = Transition.Addition(leaving: hostIDs, isLost: isLost)
+      let extended = try extending(addition)
+      let transition = (extended == nil ? current?.joined(by: asked) : current?.adding(addition, since: 0)) ?? asked
+      if extended == nil { try check(transition) }
       if snapshot.members.count <= transition.leaving.count {
         throw SchemaConflict(.tooFewHosts, other: Schema.traces.name)
       }
+      return extended ?? change
     case .abandon(let hostIDs):
       guard hostIDs.allSatisfy({ snapshot.member($0) != nil }) else { throw SchemaConflict(.memberMissing) }
       if hostIDs.contains(where: metadata.isAlive) { throw SchemaConflict(.memberLives) }
       try checkSources(of: TransitionHosts(Transition(leaving: hostIDs, isLost: true, since: 0), in: snapshot))
       return .leave(hostIDs, isLost: true)
-    case .arrive, .ready, .proceed, .giveUp: break
+    case .arrive, .extend, .ready, .proceed, .giveUp: break
     }
     return change
+  }
+
+  /// Whether the move that is under way could take these nodes along.
+  func canExtend(by addition: Transition.Addition) -> Bool {
+    let snapshot = metadata.snapshot
+    return snapshot.level >= .four && snapshot.topology.accepts(addition)
+      && snapshot.topology.transition?.joining.allSatisfy { metadata.isAlive($0.hostID) } == true
+  }
+
+  /// Nil if the nodes need a move of their own.
+  private func extending(_ addition: Transition.Addition) throws(SchemaConflict) -> HostsChange? {
+    guard canExtend(by: addition), let current = metadata.snapshot.topology.transition else { return nil }
+    do throws(SchemaConflict) { try check(current.adding(addition, since: 0)) } catch {
+      // A dead node's removal does not wait for a join that is stuck. It cancels the join.
+      guard addition.isLost, !current.isLost else { throw error }
+      return nil
+    }
+    return .extend(addition, since: current.since)
   }
 
   /// Another member, which is away, by its host id or address.

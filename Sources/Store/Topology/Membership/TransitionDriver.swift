@@ -13,7 +13,7 @@ public final class TransitionDriver {
   /// A joining node that is down for this long holds up writes, so its join is aborted.
   private static let newcomerPatience = Duration.seconds(5)
   /// A join that is streaming waits this long for a source that is down, so that a reboot does not waste its progress.
-  /// Removing or replacing the source ends the join at once.
+  /// The source can be removed or replaced meanwhile.
   private static let sourcePatience = Duration.seconds(1_800)
   /// A join waits this long for other nodes that join at the same time.
   private static let gatheringTime = Duration.seconds(1)
@@ -45,9 +45,17 @@ public final class TransitionDriver {
     self.log = log
   }
 
+  /// An addition is announced as a new move of all the nodes would be. Aborting that step drops only the addition.
+  private var current: Transition? {
+    guard let transition = metadata.snapshot.topology.transition else { return nil }
+    guard let addition = transition.addition else { return transition }
+    let both = transition.adding(addition, since: addition.since)
+    return Transition(joining: both.joining, leaving: both.leaving, isLost: both.isLost, since: addition.since)
+  }
+
   /// The next step of what is under way, if this one is over.
   func advance() {
-    guard let transition = metadata.snapshot.topology.transition else { return }
+    guard let transition = current else { return }
     let hosts = hosts(of: transition)
     if transition.step != .reading, let gone = missing(of: transition, hosts) {
       let event =
@@ -128,7 +136,8 @@ public final class TransitionDriver {
       return transition.step == .learning ? [] : hosts.gaining.sorted().map { ($0, Self.newcomerPatience) }
     }
     let others = hosts.gaining.union(hosts.sources).union(transition.isLost ? [] : transition.leaving).sorted()
-    let isStreamingJoin = transition.step == .filling && transition.leaving.isEmpty
+    let hasStreamed = transition.step == .filling || transition.resumes != nil
+    let isStreamingJoin = hasStreamed && transition.leaving.isEmpty
     let patience = { (host: UUID) in
       isStreamingJoin && !hosts.gaining.contains(host) ? Self.sourcePatience : Downtimes.giveUpAfter
     }
@@ -138,7 +147,7 @@ public final class TransitionDriver {
 
   /// Whom the transition under way waits for, by host id: by the leader's rule, and what this node knows.
   public var awaited: [AwaitedMember] {
-    guard let transition = metadata.snapshot.topology.transition else { return [] }
+    guard let transition = current else { return [] }
     let hosts = hosts(of: transition)
     let unaware = unaware(of: transition, hosts)
     var all = unaware.isEmpty ? unready(in: transition, hosts) : unaware

@@ -26,7 +26,7 @@ public final class ClusterSnapshot: Sendable {
   /// - Parameter members: those that are known; the topology adds those that have joined.
   public convenience init(clusterName: String, localHostID: UUID, cluster: ClusterMetadata, members: [Member]) {
     let hosts = cluster.topology
-    let joining = hosts.transition?.joining ?? []
+    let joining = hosts.transition?.newcomers ?? []
     // `admits` searches lists, which is too slow for each of thousands of members.
     let holders = Set(hosts.ids).subtracting(hosts.left)
     var all = members.filter { holders.contains($0.hostID) || hosts.admits($0.hostID) || $0.hostID == localHostID }

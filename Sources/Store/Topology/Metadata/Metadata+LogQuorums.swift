@@ -8,7 +8,8 @@ extension Metadata {
     var keyspaces = snapshot.schema.withoutTraces.keyspaces.values.filter { !$0.tables.isEmpty }
     if let transition = snapshot.topology.transition, !transition.leaving.isEmpty, transition.step == .filling {
       // Writes need a quorum of the next ring too by now, so a leaving node's log may end here.
-      let next = TokenRing(members: snapshot.members.filter { !transition.leaving.contains($0.hostID) })
+      let absent = transition.leaving + (transition.addition?.joining.map(\.hostID) ?? [])
+      let next = TokenRing(members: snapshot.members.filter { !absent.contains($0.hostID) })
       return LogQuorums(Set(keyspaces.compactMap(\.replication.placement)).map { next.replicaMap($0) })
     }
     var seen: Set<Replication> = []

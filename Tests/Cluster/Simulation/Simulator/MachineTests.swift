@@ -95,6 +95,40 @@ import Testing
     #expect(site.hasAllRows)
   }
 
+  /// Holds a join in its streaming step by stopping a source.
+  private func stallJoin(_ site: Site) throws -> (added: [SimulatedHost], stopped: [SimulatedHost]) {
+    let added = site.cluster.addMachine()
+    for host in added { host.start() }
+    try #require(site.run(seconds: 30) { site.topology.transition?.step == .filling })
+    for host in site.cluster.machines[2] { host.kill() }
+    site.run(seconds: 8)
+    try #require(site.topology.transition?.step == .filling)
+    return (added, site.cluster.machines[2])
+  }
+
+  @Test func aDeadMachineIsReplacedWhileAnotherJoins() throws {
+    let site = try Site(machines: [3])
+    let (added, dead) = try stallJoin(site)
+    for host in dead { host.loseDisk(replacesDead: true) }
+    site.startSlowly(dead)
+    #expect(site.awaitRing(of: site.cluster.hosts))
+    #expect(site.moves == [addresses(added), addresses(added + dead)])
+    // A quorum now needs a newcomer.
+    for host in site.cluster.machines[1] { host.kill() }
+    site.run(seconds: 8)
+    #expect(site.hasAllRows)
+  }
+
+  @Test func twoDeadMachinesAreReplacedTogether() throws {
+    let site = try Site(machines: [2, 2, 2])
+    let dead = site.cluster.machines[3] + site.cluster.machines[5]
+    for host in dead { host.loseDisk(replacesDead: true) }
+    site.startSlowly(dead)
+    #expect(site.awaitRing(of: site.cluster.hosts), "\(site.cluster.waiting)")
+    #expect(site.moves == [addresses(dead)])
+    #expect(site.hasAllRows)
+  }
+
   @Test func aMachineAtOtherAddressesReplacesADeadOneInOneMove() throws {
     let site = try Site(machines: [3])
     let dead = site.cluster.machines[2]

@@ -207,6 +207,51 @@ import World
     #expect((bed.nodes + late).allSatisfy { $0.metadata.snapshot.topology.ids.count == 5 })
   }
 
+  @Test func aSecondNodeStreamsBesideTheFirst() throws {
+    let bed = try cluster()
+    makeTable(bed)
+    var transition: Transition? { bed.nodes[0].metadata.snapshot.topology.transition }
+    let first = try join(bed, 4)
+    bed.net.pass(seconds: 3)
+    let since = try #require(transition).since
+    let second = try join(bed, 5)
+    bed.net.pass(seconds: 4)
+    #expect(transition?.step == .filling && transition?.resumes == since)
+    #expect(transition?.joining.map(\.hostID) == [first.host, second.host])
+    let all = bed.nodes + [first, second]
+    #expect(all.allSatisfy { $0.metadata.snapshot.topology.transition == transition })
+    bed.finish(all)
+    #expect(all.allSatisfy { $0.metadata.snapshot.topology.ids.count == 5 })
+  }
+
+  @Test func aNodeThatDiesWhileItIsAnnouncedLeavesTheMoveAsItWas() throws {
+    let bed = try cluster()
+    makeTable(bed)
+    var transition: Transition? { bed.nodes[0].metadata.snapshot.topology.transition }
+    let first = try join(bed, 4)
+    bed.net.pass(seconds: 3)
+    let streaming = transition
+    let second = try MemberNode(bed.net, 5, seeds: MembershipBed.seeds)
+    for node in bed.nodes { node.reports.deaf = second.host }
+    bed.net.pass(seconds: 5)
+    #expect(transition?.addition?.joining.map(\.hostID) == [second.host])
+    second.kill()
+    bed.net.pass(seconds: 15)
+    #expect(transition == streaming && first.members.count == 4)
+  }
+
+  @Test func nodesLeaveTogetherWhileEnoughRemain() throws {
+    let bed = try cluster(5)
+    makeTable(bed)
+    for leaver in bed.nodes[3...] {
+      #expect(remove(leaver, at: leaver, bed) == .changed)
+      bed.net.pass(seconds: 3)
+    }
+    #expect(remove(bed.nodes[2], at: bed.nodes[2], bed) == .conflict(SchemaConflict(.tooFewHosts, other: "k")))
+    bed.finish(bed.nodes)
+    #expect(bed.nodes.map(\.hasLeft) == [false, false, false, true, true])
+  }
+
   /// A second change of copies waits for the first, and both for who is away.
   @Test func copiesOfAKeyspaceMoveOneChangeAfterTheOther() throws {
     let bed = try cluster(4)
