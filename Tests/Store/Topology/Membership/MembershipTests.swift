@@ -311,7 +311,7 @@ import World
       ? MemberNode(bed.net, 3, seeds: MembershipBed.seeds, disk: source.disk)
       : MemberNode(bed.net, 3, seeds: MembershipBed.seeds, replacedNode: "127.0.0.3")
     bed.net.pass(seconds: 5)
-    #expect(transition?.joining.map(\.hostID) == [comesBack ? late.host : third.host])
+    #expect(transition?.joining.map(\.hostID) == (comesBack ? [late.host] : [late.host, third.host]))
     let all = Array(bed.nodes[..<2]) + [third, late]
     bed.finish(all)
     #expect(Set(bed.nodes[0].metadata.snapshot.topology.ids) == Set(all.map(\.host)))
