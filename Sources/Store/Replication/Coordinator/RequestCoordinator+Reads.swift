@@ -1,4 +1,4 @@
-// What `ReadCore` says, carried out; a read of a range of tokens is one read a part, in order.
+// What `ReadCore` says, carried out.
 
 import Base
 import Data
@@ -30,49 +30,13 @@ extension RequestCoordinator {
       let first = cursor.map { max(range.first, $0.key.token) } ?? range.first
       guard first <= range.last else { return completion(.success(ReadResponse(partitions: [], hasMore: false))) }
       let parts = map.parts(of: TokenRange(first: first, last: range.last))
-      scan(request, map, parts[...], found: [], tries, completion: completion)
-    }
-  }
-
-  /// The first of `parts`, then the rest with what is left of the limit.
-  private func scan(
-    _ request: ReadRequest, _ map: ReplicaMap, _ parts: ArraySlice<(range: TokenRange, replicas: [Int])>,
-    found: [Partition], _ tries: Int, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void
-  ) {
-    guard let part = parts.first, request.command.rowLimit > 0, !Self.isLong(found) else {
-      // All parts so far were read to their end.
-      let end = parts.isEmpty ? nil : found.last.map { ReadCursor(key: $0.key, clustering: nil) }
-      return completion(.success(ReadResponse(partitions: found, hasMore: !parts.isEmpty, statedEnd: end)))
-    }
-    var next = request
-    if case .range(_, let cursor) = request.command.scope {
-      let isWithin = cursor.map { part.range.contains($0.key.token) } ?? false
-      next.command.scope = .range(part.range, after: isWithin ? cursor : nil)
-    }
-    start(next, map, part.replicas, tries) { [self] result in
-      guard case .success(let response) = result else { return completion(result) }
-      let found = found + response.partitions
-      if response.hasMore {
-        return completion(
-          .success(ReadResponse(partitions: found, hasMore: true, statedEnd: response.statedEnd)))
+      let readPart: RangeScan.Read = { [self] command, replicas, done in
+        var part = request
+        part.command = command
+        start(part, map, replicas, tries, completion: done)
       }
-      var rest = request
-      if rest.command.rowLimit != .max {
-        let rows = response.partitions.reduce(0) { $0 + $1.liveRows(nowInSeconds: request.command.nowInSeconds) }
-        rest.command.rowLimit -= min(rows, rest.command.rowLimit)
-      }
-      scan(rest, map, parts.dropFirst(), found: found, tries, completion: completion)
+      RangeScan(request.command, parts: parts, read: readPart, completion: completion).advance()
     }
-  }
-
-  /// Whether the parts of a scan make an answer that is as long as a replica's own may be.
-  private static func isLong(_ partitions: [Partition]) -> Bool {
-    var bytes = 0
-    for partition in partitions {
-      for entry in partition.entries { bytes += entry.costBytes }
-      if bytes >= ReadResponse.portionBytes { return true }
-    }
-    return false
   }
 
   /// The nearest first: the local copy, which costs no message, then this datacenter's, then the others, dead ones left
