@@ -39,6 +39,7 @@ def show(kind: str, nodes: int, run: Run) -> Run:
         if partition := phase.busiest_partition:
             line += f"; busiest partition {partition['operations']:,.0f} operations ({partition['table']})"
             line += f", most rows {partition['rows']:,.0f}"
+            line += f"; in all {phase.range_reads_per_node:,.0f} range reads a node"
         print(line, flush=True)
     return run
 
@@ -104,6 +105,8 @@ def measure_simulated(directory: Path, panels: dict[str, Panel]) -> list[Bar]:
             panels[f"Simulated premiere, {name}: operations/s"] = panel
         for what, series in panel.items():
             bars.append(Bar(f"{name}, {what}'s operations, 150 over 12 nodes", series[150] / series[12], 2))
+    scans = {nodes: run["restarting"].range_reads_per_node for nodes, run in runs.items()}
+    bars.append(Bar("restarting, a node's range reads, 150 over 12 nodes", scans[150] / scans[12], 2))
     return bars + check_model("simulated", runs, directory)
 
 

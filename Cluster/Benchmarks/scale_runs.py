@@ -33,9 +33,11 @@ class Phase:
     mean_node: Counts
     requests_per_node: float = 0
     busiest_partition: dict[str, Any] = field(default_factory=dict)
+    # Over the whole phase.
+    range_reads_per_node: float = 0
 
 
-# By name: idle, starting, playing, and in the simulator premiere, which is the last two together.
+# By name: idle, starting, playing, and in the simulator premiere, which is the last two together, and restarting.
 Run = dict[str, Phase]
 
 
@@ -63,6 +65,7 @@ def simulate(nodes: int, start_seconds: int = 2) -> Run:
                 "operations": partitions[0]["operations"] / seconds,
                 "rows": max(partition["rows"] for partition in partitions) / seconds,
             },
+            sum(phase["range_reads"].values()) / nodes,
         )
     return run
 

@@ -182,7 +182,8 @@ final class Assembly {
     let catalog = CatalogService(
       session: session, shelf: shelf, world: world, featureLevel: { [host] in host.featureLevel },
       upheavals: { [host] in host.upheavals },
-      sweepSharers: { [host] in host.isInStep(from: .four) ? host.members.count : 1 })
+      sweepSharers: { [host] in host.isInStep(from: .four) ? host.members.count : 1 },
+      nodeCount: { [host] in host.members.count })
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
       catalog?.touched(String(decoding: key, as: UTF8.self))
     }

@@ -41,8 +41,10 @@ final class NodeHost: ServiceHost {
     log = node.log
     settings = node.configuration.services
     let store: any StatementRunner = externalStore?.runner ?? EngineRunner(engine: node.engine)
-    let reads = SharedReads(
+    let scans = SharedScans(
       store: store, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
+    let reads = SharedReads(
+      store: scans, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
     session = Session(runner: reads, principal: .service("node"))
     metadata = node.metadata
     secrets = SecretRing(node.configuration.tokenSecret)

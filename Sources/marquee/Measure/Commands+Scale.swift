@@ -37,7 +37,8 @@ extension Command {
     let run = ScaleRun(
       nodes: try arguments.integer("--nodes", in: 3...ScaleRun.maxNodes, default: 12),
       viewersPerNode: try arguments.integer("--viewers", in: 1...1_000, default: 60), seed: try seed(arguments))
-    let (phases, problems) = run.run(startSeconds: try arguments.integer("--start-seconds", in: 1...20, default: 2))
+    let startSeconds = try arguments.integer("--start-seconds", in: 1...20, default: 2)
+    let (phases, problems) = run.run(startSeconds: startSeconds, restarts: true)
     guard problems.isEmpty else { throw CommandFailure("the run has failed: \(problems[0])") }
     let members: [JSON.Member] = phases.members ?? []
     return CommandResult(phases, lines: members.map(describe(phase:)))

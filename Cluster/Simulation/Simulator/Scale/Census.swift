@@ -25,6 +25,8 @@ final class Census {
   private var nodes: [Count]
   /// Over all replicas.
   private var partitions: [Place: Count] = [:]
+  /// Reads of token ranges, by table.
+  private var rangeReads: [UUID: Int64] = [:]
 
   init(_ cluster: SimulatedCluster) {
     self.cluster = cluster
@@ -33,10 +35,14 @@ final class Census {
     nodes = cluster.hosts.map { _ in Count() }
   }
 
-  /// - Parameter key: nil for a scan, which counts only for its node.
+  /// - Parameter key: nil for a scan.
   func count(node: Int, table: UUID, key: PartitionKey?, rows: Int) {
     nodes[node].add(rows: rows)
-    if let key { partitions[Place(table: table, key: key.bytes), default: Count()].add(rows: rows) }
+    if let key {
+      partitions[Place(table: table, key: key.bytes), default: Count()].add(rows: rows)
+    } else {
+      rangeReads[table, default: 0] += 1
+    }
   }
 
   /// Totals since the census began.
@@ -46,20 +52,26 @@ final class Census {
     let summary = { (reduce: ([Int]) -> Int) in
       JSON.object(figures.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer(Int64(reduce($0.value)))) })
     }
+    let scans = rangeReads.map { (table: name(of: $0.key), reads: $0.value) }.sorted { $0 < $1 }
     return .object([
       "seconds": .number(Double(cluster.simulation.now - began) / 1e9),
       "busiest_node": summary { $0.max() ?? 0 },
       "all_nodes": summary { $0.reduce(0, +) },
       "busiest_partitions": .array(busiestPartitions),
+      "range_reads": .object(scans.map { JSON.Member($0.table, .integer($0.reads)) }),
     ])
+  }
+
+  private func name(of table: UUID) -> String {
+    cluster.hosts.first?.node?.metadata.snapshot.schema.table(id: table).map { "\($0.keyspace).\($0.name)" }
+      ?? "\(table)"
   }
 
   /// The busiest one of each table, in descending order.
   private var busiestPartitions: [JSON] {
     var tables: [String: Count] = [:]
     for (place, count) in partitions {
-      let table = cluster.hosts.first?.node?.metadata.snapshot.schema.table(id: place.table)
-      let name = table.map { "\($0.keyspace).\($0.name)" } ?? "\(place.table)"
+      let name = name(of: place.table)
       let known = tables[name] ?? Count()
       tables[name] = Count(operations: max(known.operations, count.operations), rows: max(known.rows, count.rows))
     }

@@ -1,4 +1,4 @@
-// The whole platform at one size, without faults: idle, then a premiere with viewers in proportion to the nodes.
+// The whole platform at one size: idle, a premiere with viewers in proportion to the nodes, then a restart of all.
 
 import Base
 import Crypto
@@ -19,6 +19,8 @@ public final class ScaleRun {
   private var censuses: [Census] = []
   private var phases: [JSON.Member] = []
   private var problems: [String] = []
+  /// When a replica last served a scan of the titles.
+  private var lastScan: Int64 = 0
 
   public init(nodes: Int, viewersPerNode: Int, seed: UInt64) {
     var swarm = Swarm()
@@ -36,23 +38,10 @@ public final class ScaleRun {
 
   /// - Parameter startSeconds: the time within which all viewers start.
   /// - Returns: the counts of each phase, and what went wrong.
-  public func run(startSeconds: Int) -> (phases: JSON, problems: [String]) {
-    // Nodes that start in the same instant would also poll in step, which shares their reads better than real ones do.
-    for host in cluster.hosts {
-      cluster.simulation.schedule(after: Int64(cluster.simulation.random.below(3_000_000_000))) { host.start() }
-    }
-    guard cluster.run(seconds: 120, until: { cluster.isWhole }) else { return (.null, ["the cluster did not form"]) }
+  public func run(startSeconds: Int, restarts: Bool = false) -> (phases: JSON, problems: [String]) {
+    guard startAll() else { return (.null, ["the cluster did not form"]) }
     perform { [audience] in await audience.prepare() }
-    let titles = cluster.hosts[0].node?.metadata.snapshot.schema.table("marquee", "videos")?.id
-    var lastScan = cluster.simulation.now
-    for host in cluster.hosts {
-      host.node?.replica.onOperation = { [unowned self, index = host.index] table, key, rows in
-        if key == nil, table == titles { lastScan = cluster.simulation.now }
-        for census in censuses { census.count(node: index, table: table, key: key, rows: rows) }
-      }
-    }
-    let isQuiet = { [cluster] in Double(cluster.simulation.now - lastScan) / 1e9 >= Self.quietSeconds }
-    if !cluster.run(seconds: Self.maxSettleSeconds, until: isQuiet) { problems.append("the sweeps did not end") }
+    awaitSweeps()
     count("idle") { cluster.run(seconds: Self.idleSeconds) }
     count("premiere") {
       count("starting") { perform { [audience] in await audience.start(within: .seconds(startSeconds)) } }
@@ -60,7 +49,39 @@ public final class ScaleRun {
         for _ in 0..<3 { perform { [audience] in await audience.playOneInterval() } }
       }
     }
+    if restarts { restartAll() }
     return (.object(phases), problems + cluster.problems + audience.problems)
+  }
+
+  private func restartAll() {
+    for host in cluster.hosts { host.kill() }
+    count("restarting") {
+      if !startAll() { problems.append("the cluster did not restart") }
+      awaitSweeps()
+    }
+  }
+
+  /// - Returns: whether all nodes have found each other.
+  private func startAll() -> Bool {
+    // Nodes that start in the same instant would also poll in step, which shares their reads better than real ones do.
+    for host in cluster.hosts {
+      cluster.simulation.schedule(after: Int64(cluster.simulation.random.below(3_000_000_000))) { [self] in
+        host.start()
+        host.node?.replica.onOperation = { [unowned self, unowned host] table, key, rows in
+          if key == nil, host.node?.metadata.snapshot.schema.table(id: table)?.name == "videos" {
+            lastScan = cluster.simulation.now
+          }
+          for census in censuses { census.count(node: host.index, table: table, key: key, rows: rows) }
+        }
+      }
+    }
+    return cluster.run(seconds: 120, until: { cluster.isWhole })
+  }
+
+  private func awaitSweeps() {
+    lastScan = cluster.simulation.now
+    let isQuiet = { [self] in Double(cluster.simulation.now - lastScan) / 1e9 >= Self.quietSeconds }
+    if !cluster.run(seconds: Self.maxSettleSeconds, until: isQuiet) { problems.append("the sweeps did not end") }
   }
 
   private func count(_ name: String, during body: () -> Void) {

@@ -24,6 +24,8 @@ final class CatalogIndex {
   private static let pageChanges = 256
   /// Titles that are read again in one round.
   private static let maxReread = 512
+  /// Up to this many starting nodes each scan for themselves.
+  private static let maxUnsharedScans = 6
 
   let search: TitleSearch
   let shelf: Shelf
@@ -44,14 +46,16 @@ final class CatalogIndex {
   private var sweeps: SweepSchedule
   private var digest = CatalogDigest()
   private let sweepSharers: () -> Int
+  private let nodeCount: () -> Int
   private let upheavals: () -> UInt64
   private var knownUpheavals: UInt64 = 0
 
   /// `CatalogService` describes the closures.
   init(
     store: CatalogStore, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64,
-    sweepSharers: @escaping () -> Int
+    sweepSharers: @escaping () -> Int, nodeCount: @escaping () -> Int
   ) {
+    self.nodeCount = nodeCount
     self.sweepSharers = sweepSharers
     (self.store, self.shelf, self.world, self.upheavals) = (store, shelf, world, upheavals)
     search = TitleSearch(shelf: shelf, world: world)
@@ -59,6 +63,8 @@ final class CatalogIndex {
     caughtUpAt = world.clock.now
     sweeps = SweepSchedule(now: world.clock.now)
   }
+
+  var sharesScans: Bool { !shelf.isWhole && nodeCount() > Self.maxUnsharedScans }
 
   /// One round.
   func update() async throws {
@@ -73,8 +79,12 @@ final class CatalogIndex {
       sweeps.began(now: world.clock.now)
       defer { sweeps.ended(now: world.clock.now) }
       if shelf.isWhole, sweepSharers() > 1 { try await record.publish(in: store.session) }
+      let wasShared = sharesScans
       try await sweep()
-      if sweepSharers() > 1, !RequestContext.hasLackedQuorum {
+      if wasShared {
+        // Its pages are older than its record would claim.
+        doubt()
+      } else if sweepSharers() > 1, !RequestContext.hasLackedQuorum {
         record.digest = digest.value(with: shelf)
         try await record.publish(in: store.session)
       }
@@ -145,13 +155,21 @@ final class CatalogIndex {
     checkedUntil = settled
   }
 
+  /// Applies all changes since a time, in milliseconds since 1970, even those that were applied before.
+  func replayChanges(since: Int64) async throws {
+    let from = (since - Self.lateness) / Self.firstGrid * Self.firstGrid
+    let until = ((world.clock.wallMilliseconds + Self.overlap) / Self.firstGrid + 1) * Self.firstGrid
+    try await read(from: from, until: until, maxAge: .zero) { _ in true }
+    try await reread(stale.sorted())
+  }
+
   private func read(from: Int64, until: Int64, maxAge: Duration, isNew: (UUID) -> Bool) async throws {
     var stretch = ChangeList.Stretch(next: TimeUUIDs.first(atMilliseconds: from), hasMore: true)
     while stretch.hasMore {
       let start = stretch.next
       stretch = try await store.changes.read(
         after: start, until: until, limit: Self.pageChanges, withTitles: false, maxAge: maxAge)
-      if !stretch.found.allSatisfy({ seen.contains($0.id) }) {
+      if !stretch.found.allSatisfy({ seen.contains($0.id) || $0.videoID == TitleChange.all }) {
         stretch = try await store.changes.read(after: start, until: until, limit: Self.pageChanges)
       }
       for change in stretch.found where isNew(change.id) { take(change) }

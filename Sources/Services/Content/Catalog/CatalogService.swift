@@ -36,12 +36,14 @@ public final class CatalogService: TitleSource {
   ///   - sweepSharers: how many nodes share their sweeps (`SweepSchedule`); 1 if this node cannot.
   public init(
     session: AvailableSession, shelf: Shelf, world: World, featureLevel: @escaping () -> FeatureLevel,
-    upheavals: @escaping () -> UInt64, sweepSharers: @escaping () -> Int = { 1 }
+    upheavals: @escaping () -> UInt64, sweepSharers: @escaping () -> Int = { 1 },
+    nodeCount: @escaping () -> Int = { 1 }
   ) {
     let session = session.acting(for: .service(Self.principal))
     store = CatalogStore(
       session: session, changes: ChangeList(session: session, world: world), shelf: shelf, featureLevel: featureLevel)
-    index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers)
+    index = CatalogIndex(
+      store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers, nodeCount: nodeCount)
     self.shelf = shelf
     self.world = world
   }

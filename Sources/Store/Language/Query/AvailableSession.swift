@@ -69,6 +69,11 @@ public final class AvailableSession {
     AvailableSession(session.sharing(maxAge: maxAge), clock, wholeUntil, isAlone, shared)
   }
 
+  /// As `Session.sharingScans`.
+  public var sharingScans: AvailableSession {
+    AvailableSession(session.sharingScans, clock, wholeUntil, isAlone, shared)
+  }
+
   /// For what must never be wrong.
   public var strong: StrongSession { StrongSession(session: session) }
 

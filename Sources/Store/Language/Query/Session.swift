@@ -20,8 +20,8 @@ public struct SessionOptions {
   public var context: RequestContext?
   /// When nobody waits for it any more.
   public var deadline: Instant?
-  /// As `Session.sharing` takes it; nil for a statement that is not shared.
-  var maxAge: Duration?
+  /// Nil for a statement that is not shared with other nodes.
+  var sharing: Sharing?
 
   public init(
     consistency: Consistency = .localQuorum, pageSize: Int? = nil, pagingState: [UInt8]? = nil,
@@ -34,6 +34,11 @@ public struct SessionOptions {
     self.pagingState = pagingState
     self.timestampMicroseconds = timestampMicroseconds
   }
+}
+
+enum Sharing: Equatable, Sendable {
+  case reads(maxAge: Duration)
+  case scans
 }
 
 /// What a session runs its statements on: the query engine, an external cluster, or a stand-in of a test.
@@ -50,27 +55,32 @@ public protocol StatementRunner: AnyObject {
 public final class Session {
   private let runner: any StatementRunner
   private let principal: Principal
-  private let maxAge: Duration?
+  private let sharing: Sharing?
 
   /// - Parameter principal: for whom its statements run.
   public convenience init(runner: any StatementRunner, principal: Principal) {
-    self.init(runner: runner, principal: principal, maxAge: nil)
+    self.init(runner: runner, principal: principal, sharing: nil)
   }
 
-  private init(runner: any StatementRunner, principal: Principal, maxAge: Duration?) {
+  private init(runner: any StatementRunner, principal: Principal, sharing: Sharing?) {
     self.runner = runner
     self.principal = principal
-    self.maxAge = maxAge
+    self.sharing = sharing
   }
 
   /// A session for somebody else: a service acts for a viewer.
   public func acting(for principal: Principal) -> Session {
-    Session(runner: runner, principal: principal, maxAge: maxAge)
+    Session(runner: runner, principal: principal, sharing: sharing)
   }
 
   /// A session for rows that many nodes read alike (`SharedReads`). Its reads skip the principal's permissions.
   /// - Parameter maxAge: how long before the call a read may have begun. Zero sees every acknowledged write.
-  public func sharing(maxAge: Duration) -> Session { Session(runner: runner, principal: principal, maxAge: maxAge) }
+  public func sharing(maxAge: Duration) -> Session {
+    Session(runner: runner, principal: principal, sharing: .reads(maxAge: maxAge))
+  }
+
+  /// The same for scans that all nodes may begin at once. A page may be as old as `SharedScans.maxAge`.
+  var sharingScans: Session { Session(runner: runner, principal: principal, sharing: .scans) }
 
   /// Runs one statement; `completion` is called once, on this loop.
   public func execute(
@@ -78,7 +88,7 @@ public final class Session {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     var options = options
-    options.maxAge = maxAge
+    options.sharing = sharing
     runner.run(cql, values, options, for: principal, completion: completion)
   }
 

@@ -53,6 +53,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case decide = 35
   /// A read that many nodes make alike (`SharedReads`).
   case shareRead = 60
+  /// A page of a scan that starting nodes share (`SharedScans`).
+  case sharePage = 62
 
   // Membership
   case gossip = 7
@@ -113,7 +115,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
       .lookUpIndex, .figures:
       .three
-    case .backupRequest, .shareRead, .relaySchema: .four
+    case .backupRequest, .shareRead, .sharePage, .relaySchema: .four
     }
   }
 
@@ -121,7 +123,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   public var lane: Lane {
     switch self {
     case .handOver, .bequeath, .fetch, .fetchDigest, .repairBegin, .repairPlan, .repairDigests, .repairDifference,
-      .repairWrite, .repairFinish, .repairCommit, .repairMarks, .drainCapture, .backupRequest, .readSnapshot:
+      .repairWrite, .repairFinish, .repairCommit, .repairMarks, .drainCapture, .backupRequest, .readSnapshot,
+      .sharePage:
       .bulk
     default: .requests
     }

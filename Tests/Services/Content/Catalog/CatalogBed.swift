@@ -22,18 +22,21 @@ final class CatalogBed {
   let service: CatalogService
   var upheavals: UInt64 = 0
 
-  init(featureLevel: FeatureLevel = .four) {
+  /// - Parameter wrap: what the service's statements go through.
+  init(
+    featureLevel: FeatureLevel = .four, nodes: Int = 1, wrap: (any StatementRunner) -> any StatementRunner = { $0 }
+  ) {
     let loop = TestLoop()
     bed = TestBed(keyspace: nil, clock: loop.clock)
     for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}") {
       #expect(bed.error(statement) == "")
     }
     let runner = EngineRunner(engine: bed.engine)
-    let session = Session(runner: runner, principal: .service("catalog"))
+    let session = Session(runner: wrap(runner), principal: .service("catalog"))
     var written: () -> UInt64 = { 0 }
     service = CatalogService(
       session: AvailableSession(session: session, clock: loop.clock), shelf: Shelf(clock: loop.clock),
-      world: loop.world, featureLevel: { featureLevel }, upheavals: { written() })
+      world: loop.world, featureLevel: { featureLevel }, upheavals: { written() }, nodeCount: { nodes })
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     set(level: "adult")
     written = { [unowned self] in upheavals }

@@ -56,8 +56,10 @@ private final class SharingBed {
         metadata.setAlive(other.hostID, true)
         peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID)
       }
-      let reads = SharedReads(
+      let scans = SharedScans(
         store: store, isStoreExternal: external.contains(number), metadata: metadata, peers: peers, world: world)
+      let reads = SharedReads(
+        store: scans, isStoreExternal: external.contains(number), metadata: metadata, peers: peers, world: world)
       nodes.append((Session(runner: reads, principal: .service("test")), metadata, peers))
     }
   }
@@ -66,6 +68,21 @@ private final class SharingBed {
     nodes[node].session.sharing(maxAge: maxAge).execute("SELECT v FROM k.t WHERE id = ?", [.text("a" as String)]) {
       done(try? $0.get().first?.required("v"))
     }
+  }
+
+  /// - Returns: the value, or the failure's message, of each node.
+  func scan(at some: some Sequence<Int>, pagingState: [UInt8]? = nil, milliseconds: Int = 100) -> [String] {
+    var answers: [String] = []
+    for node in some {
+      nodes[node].session.sharingScans.execute("SELECT v FROM k.t", options: SessionOptions(pagingState: pagingState)) {
+        switch $0 {
+        case .success(let rows): answers.append("\((try? rows.first?.required("v")) ?? Int64.min)")
+        case .failure(let failure): answers.append(failure.lacksReplicas ? "too few replicas" : failure.message)
+        }
+      }
+    }
+    pass(milliseconds: milliseconds)
+    return answers
   }
 
   func pass(milliseconds: Int) { for _ in 0..<milliseconds { net.pass(.milliseconds(1)) } }
@@ -179,5 +196,39 @@ private final class SharingBed {
     var write = statement
     write.text = "DELETE FROM k.t"
     #expect(write.key == nil)
+  }
+}
+
+@Suite struct SharedScanTests {
+  @Test func eachPageIsReadOnceUntilItIsTooOld() throws {
+    let bed = try SharingBed(20)
+    #expect(bed.scan(at: 0..<10) == Array(repeating: "0", count: 10))
+    bed.store.value = 1
+    bed.net.pass(seconds: 50)
+    #expect(bed.scan(at: 10..<20) == Array(repeating: "0", count: 10) && bed.store.reads == 1)
+    #expect(bed.scan(at: 0..<20, pagingState: [1]) == Array(repeating: "1", count: 20) && bed.store.reads == 2)
+    bed.net.pass(seconds: 11)
+    #expect(bed.scan(at: 0..<20) == Array(repeating: "1", count: 20) && bed.store.reads == 3)
+  }
+
+  @Test func aMissingQuorumIsFoundOnce() throws {
+    let bed = try SharingBed(20)
+    _ = bed.scan(at: 0..<20, pagingState: [1])
+    bed.store.failure = .request(.unavailable(.localQuorum, required: 2, alive: 1))
+    #expect(bed.scan(at: 0..<20) == Array(repeating: "too few replicas", count: 20))
+    #expect(bed.store.reads == 2)
+  }
+
+  @Test(arguments: [true, false]) func theOthersGoOnWithoutTheRoot(isKnownDown: Bool) throws {
+    let bed = try SharingBed(20)
+    bed.nodes[0].peers.close()
+    if isKnownDown { for node in bed.nodes { node.metadata.setAlive(bed.members[0].hostID, false) } }
+    #expect(bed.scan(at: 1..<20, milliseconds: 3_000) == Array(repeating: "0", count: 19))
+    #expect(bed.store.reads == (isKnownDown ? 1 : 8))
+  }
+
+  @Test func messagesSurviveTheWire() {
+    #expect(codingProblem(of: SharedPageRequest(statement: [1], pagingState: [2, 3])) == nil)
+    #expect(codingProblem(of: SharedPage.rows([1], ageMicroseconds: 5)) == nil)
   }
 }

@@ -84,7 +84,7 @@ public final class SharedReads: StatementRunner {
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
-    guard let maxAge = options.maxAge, let entry = entry(cql, values, options) else {
+    guard case .reads(let maxAge) = options.sharing, let entry = entry(cql, values, options) else {
       return store.run(cql, values, options, for: principal, completion: completion)
     }
     let notBefore = clock.exactNow - maxAge
@@ -146,10 +146,7 @@ public final class SharedReads: StatementRunner {
 
   private func entry(key: [UInt8]) -> Entry? {
     if let known = entries.get(key) { return known }
-    let statement = try? key.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      try SharedStatement(from: &reader)
-    }
-    guard let statement, statement.isStoreExternal == isStoreExternal else { return nil }
+    guard let statement = SharedStatement(key: key), statement.isStoreExternal == isStoreExternal else { return nil }
     return add(Entry(statement, key: key))
   }
 

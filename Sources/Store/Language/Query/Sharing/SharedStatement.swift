@@ -55,6 +55,14 @@ struct SharedStatement: Equatable {
 }
 
 extension SharedStatement {
+  init?(key: [UInt8]) {
+    let decoded = try? key.withReader { (reader: inout ByteReader) throws(DecodeError) in
+      try SharedStatement(from: &reader)
+    }
+    guard let decoded else { return nil }
+    self = decoded
+  }
+
   init(from reader: inout ByteReader) throws(DecodeError) {
     text = try reader.lengthPrefixedString(max: SharedReadRequest.maxKeyBytes)
     guard text.hasPrefix("SELECT ") else { throw .badValue("statement") }

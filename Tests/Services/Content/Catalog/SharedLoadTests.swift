@@ -1,0 +1,43 @@
+// A starting node loads the catalogue from pages that another node has read earlier.
+
+import Access
+import TestWeb
+import TestWorld
+import Testing
+
+@testable import Catalog
+@testable import Query
+
+/// Answers shared scans from another store.
+private final class OldPages: StatementRunner {
+  let old: any StatementRunner
+  let current: any StatementRunner
+
+  init(old: any StatementRunner, current: any StatementRunner) {
+    self.old = old
+    self.current = current
+  }
+
+  func run(
+    _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
+    completion: @escaping (Result<Rows, QueryFailure>) -> Void
+  ) {
+    (options.sharing == .scans ? old : current).run(cql, values, options, for: principal, completion: completion)
+  }
+}
+
+@Suite struct SharedLoadTests {
+  @Test func anOldPageUndoesNoChange() throws {
+    let earlier = CatalogBed()
+    let bed = CatalogBed(nodes: 12) { OldPages(old: EngineRunner(engine: earlier.bed.engine), current: $0) }
+    _ = try earlier.put("withdrawn", #"{"title":"A"}"#)
+    _ = try bed.put("withdrawn", #"{"title":"A","state":"draft"}"#)
+    _ = try bed.put("added", #"{"title":"B"}"#)
+    bed.site.loop.pass(.seconds(80))
+    let starting = CatalogIndex(
+      store: bed.service.store, shelf: .init(clock: bed.site.loop.clock), world: bed.site.loop.world, upheavals: { 0 },
+      sweepSharers: { 12 }, nodeCount: { 12 })
+    try bed.site.loop.run { try await starting.update() }
+    #expect(starting.shelf["added"]?.isListed == true && starting.shelf["withdrawn"]?.isListed == false)
+  }
+}
