@@ -39,12 +39,14 @@ public struct IndexVerification: APIObject, Sendable {
   public var rows = 0
   public var entries = 0
   public var missing = 0
+  public var omitted = 0
   public var next: String?
 
   public mutating func list(_ field: inout APIFields) {
     field("rows", &rows)
     field("entries", &entries, "The entries that these rows must have.")
     field("missing", &missing, "The entries that were missing, and have been added.")
+    field("omitted", &omitted, "Rows that the index should find, but for which no entry could be made.")
     field("next", &next, "Where to go on; null at the end of the table.", presence: .nullable)
   }
 }
@@ -100,6 +102,7 @@ struct IndexRoutes {
       total.rows += check.rows
       total.entries += check.entries
       total.missing += check.missing
+      total.omitted += check.omitted
       cursor = check.next
       if cursor == nil { break }
       try await node.world.spawner.sleep(.milliseconds(1))

@@ -100,7 +100,7 @@ public final class Node {
     let metadata = parts.metadata(identity)
     self.metadata = metadata
     endpoints = MemberEndpoints(listen: configuration.listen, localHostID: identity.record.hostID, wire: world.wire)
-    store.indexes.set(of: metadata.snapshot.schema.tables)
+    store.indexes.set(of: metadata.snapshot.schema.tables, level: metadata.snapshot.level)
     peers = parts.peers(hostID: identity.record.hostID)
     membership = parts.membership(identity, metadata, peers)
     metadataService = MetadataService(
@@ -227,7 +227,7 @@ public final class Node {
     let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
     writeLog.noteDefinitions()
-    store.indexes.set(of: new.schema.tables)
+    store.indexes.set(of: new.schema.tables, level: metadata.snapshot.level)
     let kept = Set(new.schema.tables.map(\.incarnation))
     let dropped = old.schema.tables.filter { !kept.contains($0.incarnation) }
     snapshots.takeAutomatic(of: dropped, in: old)

@@ -13,6 +13,8 @@ public struct IndexCheck: Sendable {
   public var entries = 0
   /// Entries that the index lacked. They have been added.
   public var missing = 0
+  /// Rows that the index should find, and for which this release makes no entry.
+  public var omitted = 0
   /// Nil at the end of the table.
   public var next: ReadCursor?
 }
@@ -26,6 +28,8 @@ public final class LocalIndexes {
   private var byIncarnation: [UInt32: [LocalIndex]] = [:]
   /// Until `set` has been called, the entries on disk are left alone.
   private var isSet = false
+  /// Views are backfilled only once no older release can write to this directory again.
+  private var backfillsViews = false
   /// False while the build positions and `orphans` may differ from the disk.
   private var isLoaded = false
   /// The entries of indexes that were dropped.
@@ -43,14 +47,15 @@ public final class LocalIndexes {
 
   /// Builds the indexes and views of these tables in the background, and deletes all others. Call it before the first
   /// write, and whenever the schema changes.
-  public func set(of tables: [Table]) {
+  public func set(of tables: [Table], level: FeatureLevel = .newest) {
     let known = Dictionary(all.map { ($0.prefix, $0) }) { first, _ in first }
     let wanted = tables.flatMap(Indexer.all).map { indexer in
       let index = known[LocalIndex.prefix(of: indexer)] ?? LocalIndex(indexer)
       index.indexer = indexer
       return index
     }
-    let isChanged = !wanted.elementsEqual(all, by: ===)
+    let isChanged = !wanted.elementsEqual(all, by: ===) || backfillsViews != (level >= .four)
+    backfillsViews = level >= .four
     all = wanted
     store.hasIndexes = !all.isEmpty
     byIncarnation = Dictionary(grouping: all, by: \.incarnation)
@@ -107,8 +112,9 @@ public final class LocalIndexes {
     if !all.isEmpty, database.pendingOperations > 0, !store.commit() || store.broken != nil { return }
     for index in all {
       let marker = try database.get(LocalIndex.markerKey(index.prefix))
-      index.buildPosition = marker ?? KeySpan(incarnation: index.incarnation, .all).start
-      if marker == [] { index.buildPosition = nil }
+      index.buildPosition = marker == [] ? nil : marker ?? index.tableStart
+      let backfill = backfillsViews && index.indexer.isView ? try database.get(index.backfillKey) : []
+      index.backfillPosition = backfill == [] ? nil : backfill ?? index.tableStart
     }
     let known = Set(all.map(\.prefix))
     let dropped = try storedIndexPrefixes().filter { !known.contains($0) }
@@ -160,8 +166,14 @@ public final class LocalIndexes {
     if store.quarantine.lacks(command) { throw .quarantined }
     let response = try store.read(command, through: nil, maxBytes: options.maintenanceBytes)
     var check = IndexCheck(next: response.hasMore ? response.end(isReversed: false) : nil)
+    let coverage = IndexCoverage(of: index.indexer)
     for partition in response.partitions {
       check.rows += partition.entries.count { $0.kind == .row }
+      check.omitted += partition.entries.count { entry in
+        guard entry.isRow, let row = try? entry.row() else { return false }
+        return coverage.covers(row, isStatic: entry.kind != .row, nowInSeconds: nowInSeconds)
+          && index.indexer.entries(of: row, partition.key, entry).isEmpty
+      }
       for entry in try decoded({ () throws(DecodeError) in try index.indexer.entries(of: partition) }) {
         check.entries += 1
         guard try database.get(index.entryPrefix + entry.key) == nil else { continue }
@@ -181,7 +193,7 @@ public final class LocalIndexes {
     }
     try load()
     guard isLoaded else { throw store.broken ?? .overloaded }
-    if index.buildPosition == KeySpan(incarnation: incarnation, .all).start, store.admission == .open {
+    if index.buildPosition == index.tableStart, store.admission == .open {
       store.commit()
       if database.pendingOperations == 0 { try buildStep(of: index) }
     }
@@ -194,7 +206,7 @@ public final class LocalIndexes {
   var hasWork: Bool {
     guard isSet else { return false }
     return !isLoaded || !orphans.isEmpty || sweeper.hasStaleSpans
-      || all.contains { $0.buildPosition != nil || $0.isWasteful }
+      || all.contains { $0.buildPosition != nil || $0.backfillPosition != nil || $0.isWasteful }
   }
 
   /// - Parameter isPaced: false takes a sample even if one was taken just now.
@@ -209,6 +221,8 @@ public final class LocalIndexes {
       try buildStep(of: index)
     } else if sweeper.hasStaleSpans {
       try sweeper.sweepStaleSpan()
+    } else if let index = all.first(where: { $0.backfillPosition != nil }), let start = index.backfillPosition {
+      index.backfillPosition = try addEntries(from: start, to: index, marker: index.backfillKey)
     } else if !orphans.isEmpty {
       orphans = try store.remover.step(orphans)
     } else {
@@ -217,10 +231,21 @@ public final class LocalIndexes {
     return true
   }
 
-  /// Indexes every stored version, including shadowed and distrusted ones, and commits. Rows that are written
-  /// meanwhile bring their own entries.
   private func buildStep(of index: LocalIndex) throws(StorageFailure) {
     guard let start = index.buildPosition else { return }
+    if start == index.tableStart, index.backfillPosition != nil {
+      database.put(index.backfillKey, [])
+      index.backfillPosition = nil
+    }
+    index.buildPosition = try addEntries(from: start, to: index, marker: LocalIndex.markerKey(index.prefix))
+  }
+
+  /// Indexes every stored version of the next rows, including shadowed and distrusted ones, and commits. Rows that are
+  /// written meanwhile bring their own entries.
+  /// - Returns: the data key at which to go on, which is also stored at `marker`; nil at the end of the table.
+  private func addEntries(
+    from start: [UInt8], to index: LocalIndex, marker: [UInt8]
+  ) throws(StorageFailure) -> [UInt8]? {
     let end = KeySpan(incarnation: index.incarnation, .all).end
     var iterator = try database.iterator(fillCache: false)
     try iterator.seek(start)
@@ -242,11 +267,10 @@ public final class LocalIndexes {
       try iterator.next()
     }
     try iterator.check()
-    database.put(LocalIndex.markerKey(index.prefix), next ?? [])
-    index.buildPosition = next
+    database.put(marker, next ?? [])
     store.commit()
     // Until the batch is written, a lookup would not see its entries.
     if database.pendingOperations > 0 { isLoaded = false }
-    if !isLoaded { index.buildPosition = start }
+    return isLoaded ? next : start
   }
 }

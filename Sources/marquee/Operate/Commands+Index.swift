@@ -47,9 +47,16 @@ extension Command {
         total.rows += part.rows
         total.entries += part.entries
         total.missing += part.missing
+        total.omitted += part.omitted
         total.next = part.next
       } while total.next != nil
       return total
+    }
+    guard total.omitted == 0 else {
+      let text =
+        "\(names.joined(separator: ".")) omits \(TextTable.counted(total.omitted, "row")) on this node. That is a bug"
+        + " in this release. Query the table with ALLOW FILTERING instead."
+      return CommandResult(total.json, text, status: 1)
     }
     let outcome =
       total.missing == 0

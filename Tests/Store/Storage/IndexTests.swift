@@ -14,8 +14,9 @@ import Testing
     machine = try Machine(options)
   }
 
-  private func table(isIndexed: Bool = true) -> Table {
+  private func table(isIndexed: Bool = true, views: [View] = []) -> Table {
     var attachments = TableAttachments()
+    attachments.views = views
     if isIndexed { attachments.indexes = [Index(name: "i", kind: .storageAttached, column: "v", target: .whole)] }
     let columns = [
       Column(name: "k", type: .blob, kind: .partitionKey, id: 0), Column(name: "v", type: .text, kind: .regular, id: 1),
@@ -95,7 +96,36 @@ import Testing
     #expect(try entries("old") == 9)
     let check = try machine.store.indexes.check(indexer, after: nil, nowInSeconds: 1)
     machine.store.endTick()
-    #expect(check.rows == 10 && check.missing == 1 && check.next == nil)
+    #expect(check.rows == 10 && check.missing == 1 && check.omitted == 0 && check.next == nil)
     #expect(try entries("old") == 10)
+  }
+
+  @Test func aViewOfAnEarlierReleaseGainsItsRowsWhileItAnswers() throws {
+    var view = View(name: "w", id: UUID(high: 1, low: 2))
+    view.partitionKey = ["v"]
+    view.clustering = [.init(column: "k", isDescending: false)]
+    let table = table(isIndexed: false, views: [view])
+    func found() throws -> [IndexEntry] {
+      let terms = IndexLookup.Terms.between(Indexer.viewTerm, Indexer.viewTerm)
+      let lookup = IndexLookup(Indexer.all(of: table)[0], terms: terms, positions: [.all], limit: 1_000)
+      return try #require(try IndexSearch(lookup, in: machine.store).step()).entries
+    }
+    machine.store.indexes.set(of: [table], level: .three)
+    maintain()
+    try write("", at: 1)
+    let prefix = machine.store.indexes.all[0].entryPrefix + Indexer.viewTerm
+    for entry in try found() { machine.store.database.delete(prefix + entry.key) }
+    machine.store.commit()
+    machine.store.indexes.set(of: [table], level: .four)
+    maintain(steps: 6)
+    #expect((1..<rows).contains(try found().count))
+    for isDone in [false, true] {
+      machine.store.kill()
+      try machine.restart()
+      machine.store.indexes.set(of: [table], level: .four)
+      #expect((machine.store.indexes.all[0].backfillPosition == nil) == isDone)
+      maintain()
+      #expect(try found().count == rows)
+    }
   }
 }

@@ -29,7 +29,7 @@ extension ScalarFunction {
       }
       return values[0]
     case .token:
-      guard let key = PartitionKeyCodec.encode(values) else {
+      guard let key = values.count == 1 ? values[0] : PartitionKeyCodec.encode(values) else {
         throw .invalid("Key length is longer than maximum of 65535")
       }
       // Murmur3Partitioner gives an empty key the least token.

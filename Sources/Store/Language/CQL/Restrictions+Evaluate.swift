@@ -96,7 +96,8 @@ extension BoundRestrictions {
         throw .invalid("Invalid null token value")
       }
       if isLower {
-        if isInclusive {
+        // Only a view's empty key has the least token, and a scan that begins there must find it.
+        if isInclusive || token == .min {
           first = max(first, token)
         } else {
           guard token < .max else { return [] }
@@ -229,6 +230,10 @@ extension BoundRestrictions {
       try ClusteringCodec.encode(value, type: column.type, isDescending: column.isDescending, to: &bytes)
     } catch {
       throw .invalid("Invalid value for clustering column \(column.name): \(error)")
+    }
+    if bytes.count > ViewPlace.maxOrderedBytes, table.viewSource != nil {
+      throw .invalid(
+        "The value for \(column.name) is too long to be looked up in a view. Query the view's table instead")
     }
   }
 

@@ -95,7 +95,8 @@ extension IndexedReads {
       if response.partitions.last?.key != place.key {
         response.partitions.append(Partition(key: place.key, entries: []))
       }
-      response.partitions[response.partitions.count - 1].entries.append(.row(clustering: clustering, row))
+      let shown = indexer.addingKeyCells(to: row, key, entry.clustering)
+      response.partitions[response.partitions.count - 1].entries.append(.row(clustering: clustering, shown))
     }
     return response
   }

@@ -87,6 +87,8 @@ public struct PagingState: Equatable {
     if limit != nil { flags |= 2 }
     if perPartitionLimit != nil { flags |= 4 }
     if hasLiveRow { flags |= 8 }
+    // Only a view has such keys (`ViewPlace`).
+    if Murmur3.token(of: cursor.key.bytes) != cursor.key.token { flags |= 16 }
     writer.uint8(flags)
     if let clustering = cursor.clustering { writer.lengthPrefixed(clustering) }
     if let limit { writer.varint(UInt64(limit)) }
@@ -104,12 +106,12 @@ public struct PagingState: Equatable {
     table = try reader.uuid()
     let token = try reader.int64()
     let key = PartitionKey(token: token, bytes: try reader.lengthPrefixed(max: Partition.maxKeyBytes))
-    guard Murmur3.token(of: key.bytes) == token else { throw .badValue("paging token") }
     let flags = try reader.uint8()
-    guard flags < 16 else { throw .badValue("paging flags") }
+    guard flags < 32 else { throw .badValue("paging flags") }
+    guard (Murmur3.token(of: key.bytes) == token) == (flags & 16 == 0) else { throw .badValue("paging token") }
     cursor = ReadCursor(key: key, clustering: nil)
     hasLiveRow = flags & 8 != 0
-    if flags & 1 != 0 { cursor.clustering = try reader.lengthPrefixed(max: 4 * Partition.maxKeyBytes) }
+    if flags & 1 != 0 { cursor.clustering = try reader.lengthPrefixed(max: ViewPlace.maxClusteringBytes) }
     if flags & 2 != 0 { limit = try Self.number(from: &reader) }
     if flags & 4 != 0 { perPartitionLimit = try Self.number(from: &reader) }
     try reader.expectEnd()

@@ -38,8 +38,10 @@ final class RowLayout: Sendable {
     var keys: [(slot: Int, position: Int)] = []
     var clusterings: [(slot: Int, position: Int)] = []
     var slots = [Int32](repeating: -1, count: Int(table.columns.map(\.id).max() ?? 0) + 1)
+    // A view's rows have their key's values as cells (`ViewPlace`).
+    let isView = table.viewSource != nil
     for (slot, column) in fetched.enumerated() {
-      switch column.kind {
+      switch isView ? .regular : column.kind {
       case .partitionKey: keys.append((slot, column.position))
       case .clustering: clusterings.append((slot, column.position))
       case .static, .regular: slots[Int(column.id)] = Int32(slot)
@@ -48,7 +50,7 @@ final class RowLayout: Sendable {
     keySlots = keys
     clusteringSlots = clusterings
     slotOfColumn = slots
-    plainWriter = select.flatMap { [slots] in PlainRowWriter($0, slotOfColumn: slots) }
+    plainWriter = isView ? nil : select.flatMap { [slots] in PlainRowWriter($0, slotOfColumn: slots) }
     collections = fetched.map { $0.type.isMultiCell ? $0.type : nil }
   }
 

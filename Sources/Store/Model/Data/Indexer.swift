@@ -144,28 +144,26 @@ public final class Indexer: Sendable {
     return values?.dropFirst(column.position).first
   }
 
-  /// Nil if the row is not in the view, also because its key there would be empty or too long.
+  /// Nil if the row is not in the view.
   private func place(
     in view: Table, _ keyColumn: Column?, of row: Row, _ key: PartitionKey, _ clustering: [UInt8]
   ) -> ReadCursor? {
     if let keyColumn, value(of: keyColumn, in: row, key, clustering) == nil { return nil }
-    var values: [[UInt8]] = []
-    for column in view.partitionKey + view.clustering {
-      guard let own = table.column(named: column.name), let value = value(of: own, in: row, key, clustering),
-        value.count <= Partition.maxKeyBytes
-      else { return nil }
-      values.append(value)
+    let values = keyValues(in: view, of: row, key, clustering)
+    return values.count == view.partitionKey.count + view.clustering.count ? ViewPlace.of(values, in: view) : nil
+  }
+
+  private func keyValues(in view: Table, of row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> [[UInt8]] {
+    (view.partitionKey + view.clustering).compactMap { column in
+      table.column(named: column.name).flatMap { value(of: $0, in: row, key, clustering) }
     }
-    guard let bytes = PartitionKeyCodec.encode(Array(values[..<view.partitionKey.count])), !bytes.isEmpty else {
-      return nil
+  }
+
+  /// The row with a cell for each column of the table's key, as a view's readers need it.
+  public func addingKeyCells(to row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> Row {
+    let cells = (table.partitionKey + table.clustering).map {
+      Cell(column: $0.id, timestampMicroseconds: 0, value: value(of: $0, in: row, key, clustering))
     }
-    var ordered: [UInt8] = []
-    for (column, value) in zip(view.clustering, values[view.partitionKey.count...]) {
-      do throws(DecodeError) {
-        try ClusteringCodec.encode(value, type: column.type, isDescending: column.isDescending, to: &ordered)
-      } catch { return nil }
-    }
-    guard ordered.count < 4 * Partition.maxKeyBytes else { return nil }
-    return ReadCursor(key: PartitionKey(token: Murmur3.token(of: bytes), bytes: bytes), clustering: ordered)
+    return Row(liveness: row.liveness, cells: (row.cells + cells).sorted { $0.column < $1.column })
   }
 }
