@@ -1,7 +1,8 @@
 // One execution of a SELECT: reads partitions or ranges of tokens bit by bit, checks and counts rows, and stops where
 // the page, the limit or the data ends. Between pages nothing is kept: the paging state says where to go on.
 //
-// A page asks for one row more than it shows, so that a page that is exactly full is known to be the last.
+// A page asks for one row more than it shows, so that services know when a full page is the last. Drivers get a paging
+// state with it anyway, as from Cassandra: a client that fetches until a page is short would otherwise start over.
 //
 // With GROUP BY the page, LIMIT and PER PARTITION LIMIT count groups. One counts when it ends, which the first row
 // behind it says, and a page ends between two: what is kept of rows that were folded is their aggregates' state alone.
@@ -560,7 +561,8 @@ final class SelectRun {
     var rows: ResultRows
     do throws(QueryFailure) { rows = try output.finish() } catch { return completion(.failure(error)) }
     if let alone { cursor = alone.start }
-    if hasMore, isPaged, var cursor {
+    if !hasMore, hasOpenGroup, limitLeft != .max { limitLeft -= 1 }
+    if isPaged, hasMore || promisesEmptyPage(after: rows), var cursor {
       // Rows of a later partition were met: the cursor's has no more.
       if partitionLeft == 0 || cursor.key != countedKey { cursor.clustering = nil }
       let state = PagingState(
@@ -574,6 +576,13 @@ final class SelectRun {
       warnings.append(warning)
     }
     completion(.success(QueryResult(.rows(rows), warnings: warnings)))
+  }
+
+  /// Cassandra makes an exception where the last partition that was named can have no further row.
+  private func promisesEmptyPage(after rows: ResultRows) -> Bool {
+    guard rows.rowCount == request.pageSize, request.receiver != nil, limitLeft > 0 else { return false }
+    guard let last = keys.last, countedKey == last else { return true }
+    return !request.select.table.clustering.isEmpty && hasLiveRow && partitionLeft > 0
   }
 
   private var aggregationWarnings: [String] {
