@@ -168,3 +168,17 @@ public struct UnsupportedStatement: Sendable, Equatable {
   /// As in "CREATE TRIGGER".
   public var name: String
 }
+
+/// DROP FUNCTION, AGGREGATE or TRIGGER. None of these can exist, but migration scripts drop them to be sure.
+public struct DropRoutineStatement: Sendable {
+  public enum Kind: Sendable {
+    case function, aggregate
+    case trigger(String)
+  }
+
+  public var kind: Kind
+  /// For a trigger, its table.
+  public var name: QualifiedName
+  public var argumentTypes: [TypeName]?
+  public var ifExists: Bool
+}

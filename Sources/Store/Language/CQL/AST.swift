@@ -30,6 +30,7 @@ public enum Statement: Sendable {
   case createView(CreateViewStatement)
   case alterView(QualifiedName, ifExists: Bool, Properties)
   case dropView(QualifiedName, ifExists: Bool)
+  case dropRoutine(DropRoutineStatement)
   case describe(DescribeStatement)
   case role(RoleStatement)
   case unsupported(UnsupportedStatement)
@@ -115,6 +116,8 @@ public indirect enum Selector: Sendable {
   case term(Term)
   case function(QualifiedName, [Selector])
   case cast(Selector, TypeName)
+  /// `(type) selector`
+  case typed(TypeName, Selector)
   case writeTime(Selector)
   case maxWriteTime(Selector)
   case timeToLive(Selector)

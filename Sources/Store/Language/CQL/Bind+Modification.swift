@@ -255,6 +255,13 @@ extension Binding {
     for target in statement.targets { operations.append(try bind(target, table)) }
     let keys = try bindRestrictions(statement.restrictions, table, .delete)
     let condition = try bindCondition(statement.condition, table)
+    if !condition.isNone, operations.contains(where: { $0.column.kind == .regular }),
+      keys.steps.reduce(0, { $0 + $1.width }) < table.clustering.count
+    {
+      throw .invalid(
+        "DELETE statements must restrict all PRIMARY KEY columns with equality relations in order to delete non static"
+          + " columns")
+    }
     // Without the whole key, `checkDeletion` refuses a condition on a regular column in Cassandra's words.
     let rowCondition = keys.namesOneRow ? condition : .none
     let isStaticOnly = operations.isEmpty ? false : try checkKeys(keys, operations, rowCondition, table, "DELETE")

@@ -41,6 +41,22 @@ private struct TupleRelation {
 
   var isSlice: Bool { boundWord != nil }
   var boundWord: String? { if case .slice(let isLower, _, _) = kind { isLower ? "start" : "end" } else { nil } }
+
+  /// Nil unless it names one value for each column.
+  var equalTerms: [BoundTerm]? {
+    switch kind {
+    case .equal(let terms): terms
+    case .steps(.tuples(let tuples, _)) where tuples.count == 1: parts(of: tuples[0])
+    case .steps, .slice: nil
+    }
+  }
+
+  func parts(of tuple: BoundTuple) -> [BoundTerm] {
+    switch tuple {
+    case .terms(let terms): terms
+    case .packed(let term, let type): columns.indices.map { .part($0, of: term, type) }
+    }
+  }
 }
 
 /// For whom restrictions are bound: what is allowed differs.
@@ -62,6 +78,19 @@ private struct Gathered {
   var columns: [String: ColumnRelations] = [:]
   var tuples: [TupleRelation] = []
   var tokens: [(isLower: Bool, isInclusive: Bool, bound: BoundTerm)] = []
+
+  /// Turns `(a, b) = (1, 2)` into `a = 1 AND b = 2`, which indexes can answer. Conflicting relations stay as they are.
+  mutating func splitTupleEqualities() {
+    let all = tuples
+    tuples = []
+    for relation in all {
+      guard let terms = relation.equalTerms, all.count(where: { $0.columns[0] == relation.columns[0] }) == 1 else {
+        tuples.append(relation)
+        continue
+      }
+      for (column, term) in zip(relation.columns, terms) { columns[column.name] = ColumnRelations(choice: .one(term)) }
+    }
+  }
 }
 
 extension Binding {
@@ -71,6 +100,10 @@ extension Binding {
   ) throws(CQLFailure) -> BoundRestrictions {
     var gathered = Gathered()
     for relation in relations { try gather(relation, table, use, &gathered) }
+    if use.isSelect, !table.attachments.indexes.isEmpty {
+      try checkOverlap(table, gathered)
+      gathered.splitTupleEqualities()
+    }
     let hasIndex = use.isSelect && hasIndex(for: gathered, table)
     let mayFilter = use.allowsFiltering || hasIndex || isNearest
     let lenient = use.isSelect ? .select(allowsFiltering: mayFilter) : use
@@ -506,17 +539,12 @@ extension Binding {
   private mutating func addFilters(
     _ relation: TupleRelation, _ filters: inout [BoundFilter]
   ) throws(CQLFailure) {
-    func parts(_ tuple: BoundTuple) -> [BoundTerm] {
-      switch tuple {
-      case .terms(let terms): terms
-      case .packed(let term, let type): relation.columns.indices.map { .part($0, of: term, type) }
-      }
-    }
     let choices: [BoundChoice]
     switch relation.kind {
     case .equal(let terms): choices = terms.map { .one($0) }
-    case .steps(.tuples(let tuples, _)) where tuples.count == 1: choices = parts(tuples[0]).map { .one($0) }
-    case .steps(.tuples(let tuples, width: 1)): choices = [.several(tuples.flatMap(parts))]
+    case .steps(.tuples(let tuples, _)) where tuples.count == 1:
+      choices = relation.parts(of: tuples[0]).map { .one($0) }
+    case .steps(.tuples(let tuples, width: 1)): choices = [.several(tuples.flatMap(relation.parts))]
     case .steps: throw .invalid("Multicolumn IN filters are not supported")
     case .slice: throw .invalid("Multi-column slice restrictions cannot be used for filtering.")
     }

@@ -7,6 +7,7 @@ extension Binding {
   mutating func bind(_ statement: SelectStatement) throws(CQLFailure) -> BoundSelect {
     let table = try table(statement.table)
     let (columns, selectors) = try bindSelection(statement, table)
+    let selected = fetched
     let selectsStaticsAlone =
       fetched.contains { $0.kind == .static } && fetched.allSatisfy { $0.kind == .static || $0.kind == .partitionKey }
     let isAggregate = selectors.contains(where: \.hasAggregate) || !statement.groupBy.isEmpty
@@ -26,7 +27,7 @@ extension Binding {
       }
     }
     // What rows of several partitions are ordered by is asked for as well.
-    if statement.isDistinct { try checkDistinct(statement, columns, restrictions, table) }
+    if statement.isDistinct { try checkDistinct(selected, restrictions, table) }
     var perPartitionLimit: BoundTerm?
     var limit: BoundTerm?
     if let term = statement.perPartitionLimit {
@@ -109,6 +110,13 @@ extension Binding {
       }
       let body = ScalarFunction.Body.cast(from: argument.type.unfrozen, to: type)
       return .call(ScalarFunction(name: "cast", body: body, result: type), [argument])
+    case .typed(let name, let inner):
+      let type = try type(name, table)
+      let argument = try bind(inner, table, expected: type)
+      guard argument.type.isAssignable(to: type) else {
+        throw .invalid("Cannot assign value \(selector.resultName) to \(selector.resultName) of type \(type)")
+      }
+      return .call(ScalarFunction(name: "cast", body: .reinterpret, result: type), [argument])
     case .function(let name, let arguments): return try bindCall(name, arguments, table)
     case .element(let inner, let key): return try bindElement(inner, key, table)
     case .slice(let inner, let from, let to):
@@ -341,6 +349,10 @@ extension Binding {
       var type: CQLType?
       if case .term(let term) = argument, let size = term.vectorSize {
         type = size.map { .vector(.float, dimension: $0) }
+      } else if case .term(let term) = argument, inferredType(of: term, table) == nil {
+        throw .invalid(
+          "Function system.\(name) requires a float vector argument, but found argument \(term). Write it as [1.0, 2.0]"
+        )
       } else {
         selector = try bind(argument, table, expected: nil)
         type = selector?.type
@@ -359,23 +371,23 @@ extension Binding {
   // MARK: - Clauses
 
   private func checkDistinct(
-    _ statement: SelectStatement, _ columns: [SelectedColumn], _ restrictions: BoundRestrictions, _ table: Table
+    _ selected: [Column], _ restrictions: BoundRestrictions, _ table: Table
   ) throws(CQLFailure) {
     let refusal = CQLFailure.invalid(
       "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.")
     if restrictions.filters.contains(where: { $0.column.kind == .regular }) { throw refusal }
+    if table.clustering.contains(where: { restrictions.columns.contains($0.name) }), table.viewSource == nil {
+      throw refusal
+    }
     // A view's own filters are not the statement's.
     let filtered = table.viewSource == nil ? [] : restrictions.filters.map(\.column)
-    let selected = columns.map(\.name)
     for column in fetched where column.kind == .regular || column.kind == .clustering {
-      if filtered.contains(column), !selected.contains(column.name) { continue }
+      if filtered.contains(column), !selected.contains(column) { continue }
       throw .invalid(
         "SELECT DISTINCT queries must only request partition key columns and/or static columns (not \(column.name))")
     }
     guard !restrictions.steps.isEmpty || !restrictions.slices.isEmpty else {
-      guard case .items(let items) = statement.selection else { return }
-      let named = items.compactMap { item in if case .column(let name) = item.selector { name } else { nil } }
-      if let missing = table.partitionKey.first(where: { !named.contains($0.name) }), !restrictions.namesPartitions {
+      if let missing = table.partitionKey.first(where: { !selected.contains($0) }), !restrictions.namesPartitions {
         throw .invalid(
           "SELECT DISTINCT queries must request all the partition key columns (missing \(missing.name))")
       }
@@ -507,6 +519,7 @@ extension Selector {
     case .cast(let inner, let type):
       let cast = "cast(\(inner.resultName) as \(type))"
       return idleCasts.contains(cast) ? name(inner) : "cast(\(name(inner)) as \(type))"
+    case .typed(let type, let inner): return "(\(type))\(name(inner))"
     case .writeTime(let inner): return "writetime(\(name(inner)))"
     case .maxWriteTime(let inner): return "maxwritetime(\(name(inner)))"
     case .timeToLive(let inner): return "ttl(\(name(inner)))"

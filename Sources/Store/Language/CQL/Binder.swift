@@ -31,7 +31,7 @@ public enum Binder {
     case .role(let statement): body = .role(statement, keyspace: keyspace)
     case .unsupported(let statement): throw .invalid("\(statement.name) is not supported")
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .type, .createIndex,
-      .dropIndex, .createView, .alterView, .dropView:
+      .dropIndex, .createView, .alterView, .dropView, .dropRoutine:
       body = .schemaChange(parsed.statement, keyspace: keyspace)
     }
     return BoundStatement(
@@ -50,8 +50,10 @@ public enum Binder {
   /// Checks that a view's WHERE clause can be applied to its rows.
   public static func checkRestrictions(of view: Table, source: some TableSource) throws(CQLFailure) {
     var binding = Binding(source: source, keyspace: view.keyspace, markerCount: 0)
+    let context = EvaluationContext(timestampMicroseconds: 0, nowMicroseconds: 0, random: { 0 }, token: { _ in 0 })
     for filter in try binding.filters(ofView: view) {
-      guard filter.terms.allSatisfy({ $0.constantBytes.flatMap(\.self) != nil }) else {
+      for term in filter.terms {
+        if term.isDeterministic, try term.bytes(context, for: filter.column.name) != nil { continue }
         throw .invalid("A materialized view can compare column \(filter.column.name) only with constants")
       }
     }

@@ -70,7 +70,7 @@ public struct ColumnTest: Sendable {
       }
       return false
     case .listed(let term, let list):
-      guard case .bytes(let bytes) = try term.evaluate(context) else {
+      guard let bytes = try Self.wanted(term, context) else {
         throw .invalid("Invalid null list in IN condition")
       }
       for wanted in try Self.elements(of: bytes, list)

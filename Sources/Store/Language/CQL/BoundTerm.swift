@@ -104,4 +104,17 @@ indirect enum BoundTerm: Sendable {
   var constantBytes: [UInt8]?? { if case .constant(let bytes) = self { .some(bytes) } else { .none } }
 
   var isConstant: Bool { if case .constant = self { true } else { false } }
+
+  /// Whether every execution computes the same value.
+  var isDeterministic: Bool {
+    switch self {
+    case .constant: true
+    case .variable, .member: false
+    case .list(let terms, _), .set(let terms, _), .tuple(let terms, _): terms.allSatisfy(\.isDeterministic)
+    case .map(let entries, _): entries.allSatisfy { $0.key.isDeterministic && $0.value.isDeterministic }
+    // Only functions without arguments read the clock or draw random numbers.
+    case .call(_, let arguments): !arguments.isEmpty && arguments.allSatisfy(\.isDeterministic)
+    case .part(_, let tuple, _): tuple.isDeterministic
+    }
+  }
 }

@@ -271,7 +271,7 @@ extension ScalarFunction {
     if bytes.isEmpty { return nil }
     do throws(ValueError) {
       switch to {
-      case .decimal: return try BigArithmetic.decimal(bytes, from)
+      case .decimal: return try BigArithmetic.decimal(casting: bytes, from)
       case .float, .double: return BigArithmetic.double(bytes, from).map { Self.bytes($0, as: to) }
       default:
         let isFloating = from == .float || from == .double

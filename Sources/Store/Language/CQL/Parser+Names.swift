@@ -117,7 +117,7 @@ extension Parser {
     defer { leave() }
     if current.kind == .string {
       defer { position += 1 }
-      return .custom(unquoted(current))
+      return TypeClassName.type(unquoted(current)) ?? .custom(unquoted(current))
     }
     guard current.kind == .identifier || current.kind == .quotedIdentifier else { throw noViableAlternative() }
     if matches(peek(1), "<"), let type = try parameterisedType() { return type }

@@ -19,6 +19,7 @@ extension Parser {
     if take("ORDER") {
       try expect("BY")
       repeat { statement.ordering.append(try ordering()) } while take(",")
+      statement.ordering = Self.withoutRepeats(statement.ordering)
     }
     if take("PER") {
       try expect("PARTITION")
@@ -45,7 +46,7 @@ extension Parser {
     let follows: Bool
     switch next.kind {
     case .end: follows = false
-    case .symbol: follows = matches(next, "*") || matches(next, "{")
+    case .symbol: follows = ["*", "{", "("].contains { matches(next, $0) }
     case .identifier: follows = !matches(next, "FROM") && !matches(next, "AS")
     default: follows = true
     }
@@ -69,6 +70,23 @@ extension Parser {
     if take("DESC") { return Ordering(key: key, isDescending: true) }
     _ = take("ASC")
     return Ordering(key: key, isDescending: false)
+  }
+
+  /// A column that is named again keeps its first place, and gets its last direction.
+  private static func withoutRepeats(_ orderings: [Ordering]) -> [Ordering] {
+    var kept: [Ordering] = []
+    var places: [String: Int] = [:]
+    for ordering in orderings {
+      if case .column(let name) = ordering.key {
+        if let place = places[name] {
+          kept[place] = ordering
+          continue
+        }
+        places[name] = kept.count
+      }
+      kept.append(ordering)
+    }
+    return kept
   }
 
   // MARK: - Selectors
@@ -195,16 +213,30 @@ extension Parser {
     return arguments
   }
 
-  /// `(type) term`, or a selector in parentheses.
+  /// `(type)`, where the next token opens it.
+  private mutating func typeHint() throws(CQLFailure) -> TypeName? {
+    position += 1
+    guard current.kind != .string else { return nil }
+    let type = try typeName()
+    return take(")") ? type : nil
+  }
+
+  /// `(type) term`, `(type) selector`, or a selector in parentheses.
   private mutating func parenthesisedSelector() throws(CQLFailure) -> Selector {
     let typed = attempt { (parser) throws(CQLFailure) -> Term? in
-      parser.position += 1
-      guard parser.current.kind != .string else { return nil }
-      let type = try parser.typeName()
-      guard parser.take(")") else { return nil }
-      return .typed(type, try parser.simpleTerm())
+      guard let type = try parser.typeHint() else { return nil }
+      let term = try parser.simpleTerm()
+      // `(int)(1 + 2)` has no tuple.
+      if case .native = type, case .tuple(let members) = term, members.count == 1 { return nil }
+      return .typed(type, term)
     }
     if let typed { return .term(typed) }
+    let hint = attempt { (parser) throws(CQLFailure) -> TypeName? in
+      let type = try parser.typeHint()
+      let isName = parser.isFunctionName(parser.current) && !parser.at("AS") && !parser.at("PER")
+      return isName || parser.at("(") ? type : nil
+    }
+    if let hint { return .typed(hint, try nested { (parser) throws(CQLFailure) in try parser.simpleSelector() }) }
     try expect("(")
     let inner = try selector()
     try expect(")")

@@ -69,7 +69,29 @@ extension Parser {
     if matches(next, "TYPE") { return .type(try dropType()) }
     if matches(next, "INDEX") { return try dropIndex() }
     if follows(["DROP", "MATERIALIZED", "VIEW"]) { return try dropView() }
+    if ["FUNCTION", "AGGREGATE", "TRIGGER"].contains(where: { matches(next, $0) }) {
+      return .dropRoutine(try dropRoutine())
+    }
     return try refused()
+  }
+
+  private mutating func dropRoutine() throws(CQLFailure) -> DropRoutineStatement {
+    let word = peek(1)
+    position += 2
+    let isConditional = try ifExists()
+    if matches(word, "TRIGGER") {
+      let trigger = try name()
+      try expect("ON")
+      return DropRoutineStatement(kind: .trigger(trigger), name: try tableName(), ifExists: isConditional)
+    }
+    var statement = DropRoutineStatement(
+      kind: matches(word, "FUNCTION") ? .function : .aggregate, name: try functionName(), ifExists: isConditional)
+    guard take("(") else { return statement }
+    var types: [TypeName] = []
+    if !at(")") { repeat { types.append(try typeName()) } while take(",") }
+    try expect(")")
+    statement.argumentTypes = types
+    return statement
   }
 
   // MARK: - Known and refused
@@ -77,8 +99,8 @@ extension Parser {
   /// First words of the statements that Marquee does not run, longest first where one begins another.
   private static let refusedStatements: [[String]] = [
     ["CREATE", "TRIGGER"], ["CREATE", "OR", "REPLACE", "FUNCTION"], ["CREATE", "OR", "REPLACE", "AGGREGATE"],
-    ["CREATE", "FUNCTION"], ["CREATE", "AGGREGATE"], ["CREATE", "GENERATED", "ROLE"], ["DROP", "TRIGGER"],
-    ["DROP", "FUNCTION"], ["DROP", "AGGREGATE"], ["DROP", "IDENTITY"], ["LIST", "SUPERUSERS"], ["ADD", "IDENTITY"],
+    ["CREATE", "FUNCTION"], ["CREATE", "AGGREGATE"], ["CREATE", "GENERATED", "ROLE"],
+    ["DROP", "IDENTITY"], ["LIST", "SUPERUSERS"], ["ADD", "IDENTITY"],
   ]
 
   private mutating func refused() throws(CQLFailure) -> Statement {

@@ -39,6 +39,10 @@ extension Parser {
     var levels = 1
     defer { leave(levels) }
     var left = try product(&levels)
+    // `3h-5m` is two durations in a row.
+    if case .constant(let first) = left, first.kind == .duration, at("-"), peek(1).start == current.end {
+      throw noViableAlternative()
+    }
     while let sign = takeOperator([.add, .subtract]) {
       // A chain grows to the left: each link is a level of the tree.
       try enter()

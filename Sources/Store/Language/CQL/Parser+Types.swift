@@ -41,11 +41,13 @@ extension Parser {
   /// Drivers could not tell a type with a native type's name from that one.
   private mutating func userTypeName() throws(CQLFailure) -> QualifiedName {
     let name = try qualifiedName(of: "type")
+    guard !name.name.isEmpty else { throw .syntax("A type's name cannot be empty") }
     guard !nativeTypeNames.contains(name.name) else { throw .syntax("Invalid (reserved) user type name \(name.name)") }
     return name
   }
 
   private mutating func field() throws(CQLFailure) -> TypeStatement.Field {
-    TypeStatement.Field(name: try name(), type: try typeName())
+    if current.kind == .quotedIdentifier, unquoted(current).isEmpty { throw noViableAlternative() }
+    return TypeStatement.Field(name: try name(), type: try typeName())
   }
 }

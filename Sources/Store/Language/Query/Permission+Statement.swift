@@ -50,6 +50,7 @@ extension Permission {
     case .alterView(let name, _, _), .dropView(let name, _):
       let view = schema.keyspaces[name.keyspace ?? keyspace]?.views[name.name]
       return Permission(.alter, view.map(Resource.init) ?? table(name))
+    case .dropRoutine: return Permission(.describe, .allKeyspaces)
     case .select, .insert, .update, .delete, .batch, .use, .truncate, .describe, .role, .unsupported:
       preconditionFailure("no change of the schema: \(statement)")
     }

@@ -43,7 +43,22 @@ enum SchemaPlan {
     case .alterView(let name, let ifExists, let properties):
       return try change(view: name, ifExists: ifExists, to: properties, context)
     case .dropView(let name, let ifExists): return try change(view: name, ifExists: ifExists, to: nil, context)
+    case .dropRoutine(let statement): return try drop(statement, context)
     default: throw .invalid("The statement does not change the schema")
+    }
+  }
+
+  private static func drop(_ statement: DropRoutineStatement, _ context: Context) throws(QueryFailure) -> SchemaChange?
+  {
+    guard let keyspace = statement.name.keyspace ?? context.keyspace else { throw .noKeyspace }
+    if SystemSchema.names.contains(keyspace) { throw .invalid("System keyspace '\(keyspace)' is not user-modifiable") }
+    guard !statement.ifExists else { return nil }
+    let arguments = statement.argumentTypes.map { "(\($0.map(\.description).joined(separator: ", ")))" } ?? ""
+    let name = "\(keyspace).\(statement.name.name)\(arguments)"
+    switch statement.kind {
+    case .function: throw .invalid("Function '\(name)' doesn't exist")
+    case .aggregate: throw .invalid("Aggregate '\(name)' doesn't exist")
+    case .trigger(let trigger): throw .invalid("Trigger '\(trigger)' on '\(name)' doesn't exist")
     }
   }
 

@@ -102,6 +102,14 @@ public enum BigArithmetic {
     }
   }
 
+  /// The same for CAST, which gives a float only the digits that it is printed with.
+  public static func decimal(casting bytes: [UInt8], _ type: CQLType) throws(ValueError) -> [UInt8] {
+    guard type == .float || type == .double, let printed = BigDecimal(text: type.text(of: bytes)) else {
+      return try decimal(bytes, type)
+    }
+    return printed.serialized
+  }
+
   /// The same of an operation's operand: Cassandra takes whole numbers of up to 32 bits by way of a double, so that
   /// they have a zero behind the point (NumberType.toBigDecimal).
   public static func operand(_ bytes: [UInt8], _ type: CQLType) throws(ValueError) -> [UInt8] {
