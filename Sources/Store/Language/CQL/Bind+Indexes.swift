@@ -11,7 +11,7 @@ extension Index {
     if case .vector = type { return false }
     let isText = type == .text || type == .ascii
     switch filter.test {
-    case .comparison(.equal, _): return target == .whole
+    case .comparison(.equal, _): return target == .whole && !splitsText
     case .comparison(.contains, _): return target == .values
     case .comparison(.containsKey, _): return target == .keys
     case .entry: return target == .entries

@@ -37,7 +37,8 @@ public final class IndexPlan {
       guard let indexer = filter.indexer, let found = Condition(indexer, check) else { continue }
       if found.first == found.last {
         exact.append(found)
-      } else if let other = ranges.firstIndex(where: { $0.indexer.id == indexer.id }) {
+      } else if filter.index?.splitsText != true, let other = ranges.firstIndex(where: { $0.indexer.id == indexer.id })
+      {
         if ranges[other].first.lexicographicallyPrecedes(found.first) { ranges[other].first = found.first }
         if found.last.lexicographicallyPrecedes(ranges[other].last) { ranges[other].last = found.last }
       } else {
@@ -86,10 +87,11 @@ extension IndexPlan.Condition {
     case .comparison(.containsKey, let value): only(IndexKey.term(value, key))
     case .comparison(_, let value): only(IndexKey.term(value, check.type))
     case .entry(let wanted, let value): only(IndexKey.term([(wanted, key), (value, element)]))
-    case .like(let pattern) where !pattern.allowsBefore:
+    case .like(let patterns) where !patterns[0].allowsBefore:
+      let pattern = patterns[0]
       first = IndexKey.term(pattern.text, check.type)
       // No UTF-8 has this byte.
-      last = IndexKey.term(pattern.text + [0xFF], check.type)
+      last = pattern.allowsAfter ? IndexKey.term(pattern.text + [0xFF], check.type) : first
     case .like, .membership: return nil
     }
   }

@@ -318,7 +318,8 @@ extension BoundRestrictions {
       case .comparison(let comparison, let term):
         let given = try filterValue(term, bound.column, context)
         let value = analyzer?(given) ?? given
-        test = comparison == .like ? .like(try bound.pattern(value)) : .comparison(comparison, value)
+        test =
+          comparison == .like ? .like(try bound.pattern(value).split(by: analyzer)) : .comparison(comparison, value)
       case .membership(let choice): test = .membership(try values(of: choice, bound.column, context))
       case .entry(let key, let value):
         let wanted = try filterValue(value, bound.column, context)

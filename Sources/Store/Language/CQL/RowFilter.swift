@@ -8,7 +8,8 @@ public struct RowFilter: Sendable {
     case comparison(ComparisonOperator, [UInt8])
     case membership([[UInt8]])
     case entry(key: [UInt8], [UInt8])
-    case like(LikePattern)
+    /// At least one.
+    case like([LikePattern])
   }
   struct Check: Sendable {
     var slot: Int
@@ -33,7 +34,9 @@ extension RowFilter.Check {
     case .membership(let values): return values.contains { type.compare(value, $0) == 0 }
     case .entry(let key, let wanted):
       return type.element(of: value, key: key).map { type.elementType?.compare($0, wanted) == 0 } ?? false
-    case .like(let pattern): return pattern.matches(analyzer?(value) ?? value)
+    case .like(let patterns):
+      let terms = analyzer?.terms(value) ?? [value]
+      return patterns.allSatisfy { terms.contains(where: $0.matches) }
     case .comparison(let comparison, let wanted) where comparison == .contains || comparison == .containsKey:
       if let analyzer {
         let parts = (try? type.collectionElements(of: value)) ?? []
@@ -54,7 +57,7 @@ extension RowFilter.Check {
 struct LikePattern: Sendable {
   private static let wildcard = UInt8(ascii: "%")
 
-  let text: [UInt8]
+  private(set) var text: [UInt8]
   let allowsBefore: Bool
   let allowsAfter: Bool
 
@@ -65,8 +68,18 @@ struct LikePattern: Sendable {
     guard !text.isEmpty else { throw .invalid("LIKE value can't be empty.") }
   }
 
+  /// One pattern for each of its terms. A row must match them all.
+  func split(by analyzer: TextAnalyzer?) -> [LikePattern] {
+    (analyzer?.terms(text) ?? [text]).map { term in
+      var pattern = self
+      pattern.text = term
+      return pattern
+    }
+  }
+
   func matches(_ value: [UInt8]) -> Bool {
-    switch (allowsBefore, allowsAfter) {
+    guard !text.isEmpty else { return false }
+    return switch (allowsBefore, allowsAfter) {
     case (false, false): value == text
     case (false, true): value.starts(with: text)
     case (true, false): value.suffix(text.count).elementsEqual(text)

@@ -13,7 +13,7 @@ extension SchemaPlan {
   static func create(_ statement: CreateIndexStatement, _ context: Context) throws(QueryFailure) -> SchemaChange? {
     let keyspace = try keyspace(of: statement.table, "ALTER", context)
     let kind = try kind(of: statement)
-    var options = try options(of: statement, kind)
+    let options = try options(of: statement, kind)
     guard let owner = context.cluster.schema.keyspaces[keyspace] else {
       throw .invalid("Keyspace '\(keyspace)' doesn't exist")
     }
@@ -36,9 +36,9 @@ extension SchemaPlan {
       throw .invalid("Cannot create secondary index on the only partition key column \(column.name)")
     }
     let target = try target(given.function, of: column)
-    try check(options, kind, column, target)
-    if kind != .legacy { options["class_name"] = statement.className }
-    let index = Index(name: statement.name ?? "", kind: kind, column: column.name, target: target, options: options)
+    var index = Index(name: statement.name ?? "", kind: kind, column: column.name, target: target, options: options)
+    if kind == .sasi { try checkSASI(index, column) } else { try check(options, kind, column, target) }
+    if kind != .legacy { index.options["class_name"] = statement.className }
     return SchemaChange(
       keyspace: keyspace, table: table.name, isConditional: statement.ifNotExists, .createIndex(index))
   }
@@ -126,15 +126,11 @@ extension SchemaPlan {
   private static func check(
     _ options: [String: String], _ kind: Index.Kind, _ column: Column, _ target: Index.Target
   ) throws(QueryFailure) {
-    let known =
-      kind == .sasi
-      ? ["mode", "analyzed", "analyzer_class", "case_sensitive"] : TextAnalyzer.optionNames + vectorOptions
-    if kind == .sasi { try checkSASI(options, column) }
+    let known = TextAnalyzer.optionNames + vectorOptions
     let unknown = options.keys.filter { !known.contains($0) }.sorted()
     guard unknown.isEmpty else {
       throw .configuration(
-        "Properties specified [\(unknown.joined(separator: ", "))] are not understood by"
-          + " \(kind == .sasi ? "SASIIndex" : "StorageAttachedIndex")")
+        "Properties specified [\(unknown.joined(separator: ", "))] are not understood by StorageAttachedIndex")
     }
     try checkTextOptions(options.filter { TextAnalyzer.optionNames.contains($0.key) }, column, target)
     guard case .vector(let element, _) = column.type else {
@@ -176,17 +172,33 @@ extension SchemaPlan {
     }
   }
 
-  private static func checkSASI(_ options: [String: String], _ column: Column) throws(QueryFailure) {
+  private static func checkSASI(_ index: Index, _ column: Column) throws(QueryFailure) {
+    let options = index.options.filter { index.usedOptions.contains($0.key) }
     guard column.type.innerTypes.isEmpty else {
       throw .configuration("SASI cannot index column \(column.name) of type \(column.type)")
     }
     if let mode = options["mode"], !["PREFIX", "CONTAINS", "SPARSE"].contains(mode.uppercased()) {
       throw .configuration("Incorrect index mode: \(mode)")
     }
-    guard let analyzer = options["analyzer_class"], !analyzer.hasSuffix(".NonTokenizingAnalyzer"),
-      !analyzer.hasSuffix(".NoOpAnalyzer")
-    else { return }
-    throw .configuration(
-      "SASI analyzers that split text are not supported (got \(analyzer)). Store the words in a set, and index that")
+    let analyzers = ["NoOpAnalyzer", "NonTokenizingAnalyzer", "DelimiterAnalyzer"]
+    if let name = options["analyzer_class"], !analyzers.contains(where: index.hasAnalyzer) {
+      throw .configuration(
+        "The SASI analyzer \(name) is not supported. Use one of \(analyzers.joined(separator: ", "))")
+    }
+    if index.splitsText, column.type != .text, column.type != .ascii {
+      throw .configuration("DelimiterAnalyzer does not support type \(column.type)")
+    }
+    if let delimiter = options["delimiter"], delimiter.unicodeScalars.count != 1 {
+      throw .configuration("The delimiter must be a single character (got '\(delimiter)')")
+    }
+    let casing = options.filter { ["case_sensitive", "normalize_lowercase", "normalize_uppercase"].contains($0.key) }
+    if casing.count > 1, casing["case_sensitive"] != nil {
+      throw .configuration(
+        "case_sensitive option cannot be specified together with either normalize_lowercase or normalize_uppercase")
+    }
+    if casing.values.count(where: { $0.lowercased() == "true" }) > 1 {
+      throw .configuration("normalize_lowercase and normalize_uppercase cannot both be true")
+    }
+    try checkTextOptions(casing, column, index.target)
   }
 }

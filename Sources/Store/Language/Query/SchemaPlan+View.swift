@@ -1,5 +1,6 @@
 // CREATE, ALTER and DROP MATERIALIZED VIEW.
 
+import Base
 import CQL
 import Data
 
@@ -26,7 +27,9 @@ extension SchemaPlan {
     }
     if table.isCounter { throw .invalid("Materialized views are not supported on counter tables") }
     try checkNotPersonal(table, context)
-    var view = View(name: name, id: context.newTableID)
+    let taken = context.cluster.schema.tables.flatMap { [$0] + $0.views }.map(\.id)
+    let chosenID = definition.id.flatMap { UUID($0) }.flatMap { taken.contains($0) ? nil : $0 }
+    var view = View(name: name, id: chosenID ?? context.newTableID)
     view.selected = try selectedColumns(of: statement, table)
     view.restrictions = try statement.restrictions.map { (given) throws(QueryFailure) in try restriction(given, table) }
     try setKey(of: &view, definition, table)

@@ -119,7 +119,7 @@ public final class Indexer: Sendable {
   ) -> [[UInt8]] {
     guard target != .whole else {
       guard let value = value(of: column, in: row, key, clustering) else { return [] }
-      return [IndexKey.term(analyzer?(value) ?? value, column.type)]
+      return (analyzer?.terms(value) ?? [value]).map { IndexKey.term($0, column.type) }
     }
     let keyType = column.type.keyType ?? .blob
     let valueType = column.type.elementType ?? .blob

@@ -43,9 +43,10 @@ public struct SchemaChange: Equatable, Sendable {
     switch action {
     case .createTable(_, let columns, _), .alterTable(.addColumns(let columns, _)):
       masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType } ? .initial : .three
-    case .alterTable(.setMask), .renameTable, .createType, .addField, .renameFields, .dropType, .createIndex,
+    case .alterTable(.setMask), .renameTable, .createType, .addField, .renameFields, .dropType,
       .dropIndex, .createView, .alterView, .dropView:
       .three
+    case .createIndex(let index): index.level
     case .hosts(.arrive), .hosts(.admit), .hosts(.extend): .four
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .alterTable, .dropTable, .truncateTable, .hosts, .takeOver,
       .role, .raiseLevel:
