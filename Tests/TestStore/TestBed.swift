@@ -43,7 +43,7 @@ extension EngineOwner {
   ) -> EngineOwner {
     let facts = NodeFacts(
       settings: [:], indexes: { [] }, ipAddress: \.address, driverAddress: \.address, schemaVersion: { _ in nil },
-      sizeEstimates: { _, _ in [] })
+      sizeEstimates: { _, _ in [] }, diskBytes: { _ in 0 })
     return EngineOwner(facts: facts, clockSkew: { nil }, isPersonal: { _ in false }, hashPassword: hashPassword)
   }
 }

@@ -191,7 +191,8 @@ final class PartFactory {
       settings: configuration.shownSettings, indexes: { [store] in store.indexes.states },
       ipAddress: endpoints.ipAddress, driverAddress: endpoints.driverAddress,
       schemaVersion: { membership.schemaEpoch(of: $0.hostID).map(ClusterMetadata.version) },
-      sizeEstimates: { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] })
+      sizeEstimates: { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] },
+      diskBytes: { [store] in store.approximateBytes(incarnation: $0.incarnation) })
     let passwords = PasswordChecker(world: world)
     return EngineOwner(
       facts: facts, clockSkew: clockSkew, isPersonal: { personal.original(of: $0) != nil },

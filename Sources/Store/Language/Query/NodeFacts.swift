@@ -38,12 +38,15 @@ public struct NodeFacts {
   public var schemaVersion: (Member) -> UUID?
   /// What this node holds of a table in each of the ranges.
   public var sizeEstimates: (Table, [TokenRange]) -> [SizeEstimate]
+  /// The size of a table in this node's SSTables.
+  let diskBytes: (Table) -> UInt64
 
   public init(
     settings: [String: String], indexes: @escaping () -> [IndexState], ipAddress: @escaping (Member) -> String,
     driverAddress: @escaping (Member) -> String, schemaVersion: @escaping (Member) -> UUID?,
-    sizeEstimates: @escaping (Table, [TokenRange]) -> [SizeEstimate]
+    sizeEstimates: @escaping (Table, [TokenRange]) -> [SizeEstimate], diskBytes: @escaping (Table) -> UInt64
   ) {
+    self.diskBytes = diskBytes
     self.settings = settings
     self.indexes = indexes
     self.ipAddress = ipAddress

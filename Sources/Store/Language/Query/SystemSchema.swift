@@ -104,6 +104,12 @@ enum SystemSchema {
       WITH comment = 'per-table primary range size estimates'
     """,
     """
+    CREATE TABLE table_estimates (keyspace_name text, table_name text, range_type text, range_start text,
+      range_end text, mean_partition_size bigint, partitions_count bigint,
+      PRIMARY KEY (keyspace_name, table_name, range_type, range_start, range_end))
+      WITH comment = 'per-table range size estimates'
+    """,
+    """
     CREATE TABLE "IndexInfo" (table_name text, index_name text, value blob, PRIMARY KEY (table_name, index_name))
       WITH comment = 'built column indexes'
     """,
@@ -126,6 +132,10 @@ enum SystemSchema {
       driver_name text, driver_version text, hostname text, keyspace_name text, protocol_version int,
       request_count bigint, ssl_cipher_suite text, ssl_enabled boolean, ssl_protocol text, username text,
       PRIMARY KEY (address, port)) WITH comment = 'currently connected clients'
+    """,
+    """
+    CREATE TABLE disk_usage (keyspace_name text, table_name text, mebibytes bigint,
+      PRIMARY KEY ((keyspace_name, table_name)))
     """,
     "CREATE TABLE settings (name text PRIMARY KEY, value text) WITH comment = 'current settings'",
     """

@@ -53,7 +53,9 @@ extension SystemView {
     case ("system", "local"): [localRow]
     case ("system", "peers"): peers.map(peerRow)
     case ("system", "peers_v2"): peers.map(peerV2Row)
-    case ("system", "size_estimates"): sizeRows(keyspace: partition.map { String(decoding: $0.bytes, as: UTF8.self) })
+    case ("system", "size_estimates"): sizeRows(partition, isWithinDatacenter: false)
+    case ("system", "table_estimates"): [false, true].flatMap { sizeRows(partition, isWithinDatacenter: $0) }
+    case ("system_views", "disk_usage"): diskUsageRows
     case ("system_auth", "roles"): roles.map(Self.roleRow)
     case ("system_auth", "role_members"): roles.flatMap(Self.memberRows)
     case ("system_auth", "role_permissions"): roles.flatMap(Self.permissionRows)
@@ -162,8 +164,10 @@ extension SystemView {
 
   /// Tables in the ranges that are this node's own, as SizeEstimatesRecorder.java has them: the first token is not in
   /// its range.
-  private func sizeRows(keyspace: String?) -> [SystemRow] {
-    let map = snapshot.ring.replicaMap(.simple(1))
+  private func sizeRows(_ partition: PartitionKey?, isWithinDatacenter: Bool) -> [SystemRow] {
+    let keyspace = partition.map { String(decoding: $0.bytes, as: UTF8.self) }
+    let map = snapshot.ring.replicaMap(
+      isWithinDatacenter ? .networkTopology([snapshot.local.datacenter: 1]) : .simple(1))
     let ranges = map.parts(of: .all).filter { part in
       part.replicas.first.map { map.members[$0].hostID == snapshot.localHostID } ?? false
     }.map(\.range)
@@ -172,12 +176,27 @@ extension SystemView {
         var row = SystemRow()
         row.text("keyspace_name", table.keyspace)
         row.text("table_name", table.name)
+        row.text("range_type", isWithinDatacenter ? "local_primary" : "primary")
         row.text("range_start", String(range.first == .min ? .min : range.first - 1))
         row.text("range_end", String(range.last == .max ? .min : range.last))
         row.bigint("partitions_count", estimate.partitions)
         row.bigint("mean_partition_size", estimate.meanPartitionBytes)
         return row
       }
+    }
+  }
+
+  private var diskUsageRows: [SystemRow] {
+    let tables = snapshot.schema.tables.map { ($0.keyspace, $0.name, node.diskBytes($0)) }
+    let views = node.indexes().filter(\.indexer.isView).map {
+      ($0.indexer.table.keyspace, $0.indexer.name, $0.sizeBytes)
+    }
+    return (tables + views).map { keyspace, name, bytes in
+      var row = SystemRow()
+      row.text("keyspace_name", keyspace)
+      row.text("table_name", name)
+      row.bigint("mebibytes", Int64((bytes + (1 << 20) - 1) >> 20))
+      return row
     }
   }
 
