@@ -10,6 +10,7 @@ import World
 enum EpisodeKnowledge { case none, coming, whole }
 
 extension CatalogIndex {
+  /// Null columns are tombstones, and Cassandra warns of a page with 1,000.
   private static let pageRows = 100
 
   func sweep() async throws {
@@ -74,7 +75,7 @@ extension CatalogIndex {
     episodes = .coming
     defer { if episodes == .coming { episodes = .none } }
     try await withScanSession { session in
-      try await session.scan(TitleTable.allEpisodeIDs, pageRows: 10 * Self.pageRows, spawner: world.spawner) { page in
+      try await session.scan(TitleTable.allEpisodeIDs, pageRows: 4 * Self.pageRows, spawner: world.spawner) { page in
         for (episode, series) in page { shelf.link(episode, to: series) }
         return true
       }
@@ -86,7 +87,7 @@ extension CatalogIndex {
     _ read: TableRead<Page>, _ session: AvailableSession, take: (Page) async throws -> Void
   ) async throws {
     // Until the first one has ended this node finds nothing, and on a busy cluster round trips are what takes long.
-    let pageRows = shelf.isWhole ? Self.pageRows : 5 * Self.pageRows
+    let pageRows = shelf.isWhole ? Self.pageRows : 2 * Self.pageRows
     try await session.scan(read, pageRows: pageRows, spawner: world.spawner) { page in
       let began = world.clock.exactNow
       try await take(page)

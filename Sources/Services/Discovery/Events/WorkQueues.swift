@@ -72,6 +72,7 @@ final class WorkQueues<Message: ByteCodable> {
   private let plan: ShardPlan
   private let session: AvailableSession
   private let world: World
+  private let trimmer: QueueTrimmer
   private var owned: [Int: Owned] = [:]
 
   /// - Parameter backlogHours: how long a message may wait.
@@ -81,6 +82,9 @@ final class WorkQueues<Message: ByteCodable> {
     self.plan = plan
     self.session = session
     self.world = world
+    trimmer = QueueTrimmer(
+      table: "marquee.count_queues", partition: "kind = ? AND queue = ? AND hour = ?", order: .bigint("at"),
+      session: session)
   }
 
   /// - Parameter messages: each with a number that chooses its queue.
@@ -147,6 +151,7 @@ final class WorkQueues<Message: ByteCodable> {
     for start in stride(from: 0, to: items.count, by: 32) where !RequestContext.hasLackedQuorum {
       let keys = items[start...].prefix(32).map(\.key)
       _ = try await session.execute(keys.map { SimpleStatement(text, [.int($0.at)] + values(of: $0, in: queue)) })
+      await trimmer.noteRemovals(keys.count, from: [.text(kind), .int(queue), keys[0].hour.value])
       guard let state = owned[queue] else { continue }
       for key in keys { state.pendingBytes -= state.pending.removeValue(forKey: key)?.bytes ?? 0 }
     }

@@ -49,6 +49,8 @@ final class JobStore {
   private let exactSession: Session
   private let clock: any Clock
   private let reader: JobReader
+  private let assignmentTrimmer: QueueTrimmer
+  private let jobTrimmer: QueueTrimmer
   /// How many nodes there are, where they are fewer than the keyspace's replicas: ALL never answers there.
   var fewNodes: () -> Int? = { nil }
   /// Runs between publishing a title and ending its task, so a node that dies there leaves it to the next attempt.
@@ -59,6 +61,11 @@ final class JobStore {
     exactSession = session
     self.clock = clock
     reader = JobReader(clock: clock)
+    // A running attempt needs no row, and one that has not begun within seconds is assigned again.
+    assignmentTrimmer = QueueTrimmer(
+      table: "marquee.encode_assignments", partition: "worker = ?", order: .expendable, session: self.session)
+    jobTrimmer = QueueTrimmer(
+      table: "marquee.open_encode_jobs", partition: "shard = ?", order: .timeUUID("job_id"), session: self.session)
   }
 
   /// Since the Unix epoch.
@@ -98,9 +105,8 @@ final class JobStore {
           .text(job.recipe.json.text), .int(job.priority),
         ] + newer, at: job.createdAt)
     }
-    for shard in job.shards {
-      try await insert(Self.listJob, [.int(shard), .uuid(job.id)], at: job.createdAt)
-    }
+    // Dated now, since a trim could hide an older row. A job that is already over is simply closed again.
+    try await reopen(job)
     try await insert(
       "INSERT INTO marquee.encode_jobs_by_period (period, job_id) VALUES (?, ?)",
       [.int(Self.period(of: job.createdAt)), .uuid(job.id)], at: job.createdAt)
@@ -205,6 +211,7 @@ final class JobStore {
     _ = try await session.execute(
       "DELETE FROM marquee.open_encode_jobs WHERE shard IN (?, ?) AND job_id = ?",
       [.int(Self.shard(of: job)), .int(Self.urgentShard), .uuid(job)])
+    for shard in [Self.shard(of: job), Self.urgentShard] { await jobTrimmer.noteRemovals(from: [.int(shard)]) }
   }
 
   func steer(_ job: UUID, isPaused: Bool) async throws(QueryFailure) {
@@ -258,6 +265,7 @@ final class JobStore {
     _ = try await session.execute(
       "DELETE FROM marquee.encode_assignments WHERE worker = ? AND job_id = ? AND task = ?",
       [.text(worker), .uuid(task.job), .int(task.number)])
+    await assignmentTrimmer.noteRemovals(from: [.text(worker)])
   }
 
   /// Says how far an attempt is, and that it lives.

@@ -30,11 +30,14 @@ final class TrackChanges {
 
   private let session: AvailableSession
   private let exactSession: Session
+  private let trimmer: QueueTrimmer
   private let directory: any EncodingDirectory
 
   init(session: Session, clock: any Clock, directory: any EncodingDirectory) {
     self.session = AvailableSession(session: session, clock: clock)
     exactSession = session
+    trimmer = QueueTrimmer(
+      table: "marquee.track_changes", partition: "queue = 0", order: .text("video_id"), session: self.session)
     self.directory = directory
   }
 
@@ -99,6 +102,7 @@ final class TrackChanges {
   /// A change of the same track that was queued meanwhile stays.
   func finish(_ change: TrackChange) async throws(QueryFailure) {
     try await write("DELETE FROM marquee.track_changes", [], to: change)
+    await trimmer.noteRemovals(from: [])
   }
 
   func note(_ problem: String, of change: TrackChange) async throws(QueryFailure) {

@@ -26,8 +26,8 @@ public struct SimpleStatement: Equatable, Sendable {
 
 /// Rather answers from one replica than not at all. Loop-bound.
 public final class AvailableSession {
-  private let session: Session
-  private let clock: any Clock
+  let session: Session
+  let clock: any Clock
   private let wholeUntil: () -> Int64?
   private let isAlone: () -> Bool
   private let shared: Shared

@@ -47,6 +47,11 @@ public protocol StatementRunner: AnyObject {
   func run(
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void)
+  var isStoreExternal: Bool { get }
+}
+
+extension StatementRunner {
+  public var isStoreExternal: Bool { false }
 }
 
 /// Loop-bound. Names in statements are qualified, or resolved against `keyspace`.
@@ -67,6 +72,8 @@ public final class Session {
     self.principal = principal
     self.sharing = sharing
   }
+
+  var isStoreExternal: Bool { runner.isStoreExternal }
 
   /// A session for somebody else: a service acts for a viewer.
   public func acting(for principal: Principal) -> Session {

@@ -32,6 +32,7 @@ public final class ExternalRunner: StatementRunner {
   private static let permissionLogInterval = Duration.seconds(10)
 
   public let cluster: ExternalCluster
+  public let isStoreExternal = true
   public internal(set) var counters = Counters()
   /// While it is set, every write is refused.
   public var isReadOnly = false

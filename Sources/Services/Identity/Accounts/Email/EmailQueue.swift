@@ -36,6 +36,14 @@ struct EmailQueue {
   let available: AvailableSession
   let world: World
   let featureLevel: () -> FeatureLevel
+  private let trimmer: QueueTrimmer
+
+  init(available: AvailableSession, world: World, featureLevel: @escaping () -> FeatureLevel) {
+    self.available = available
+    self.world = world
+    self.featureLevel = featureLevel
+    trimmer = QueueTrimmer(table: "marquee.letters", partition: "hour = ?", order: .timeUUID("id"), session: available)
+  }
 
   var isSharded: Bool { featureLevel() >= .four }
   var currentHour: Int64 { world.clock.wallSeconds / 3600 }
@@ -74,6 +82,7 @@ struct EmailQueue {
   func remove(_ email: QueuedEmail) async throws {
     _ = try await available.execute(
       "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(email.partition), .uuid(email.id)])
+    await trimmer.noteRemovals(from: [.int(email.partition)])
   }
 
   /// The oldest emails that are due.

@@ -56,7 +56,7 @@ public final class SharedReads: StatementRunner {
   }
 
   private let store: any StatementRunner
-  private let isStoreExternal: Bool
+  public let isStoreExternal: Bool
   private let metadata: Metadata
   private let tree: ReadTree
   private let call: Call<SharedReadRequest, SharedReadResponse>

@@ -33,7 +33,7 @@ public final class SharedScans: StatementRunner {
   private typealias Outcome = Result<Page, QueryFailure>
 
   private let store: any StatementRunner
-  private let isStoreExternal: Bool
+  public let isStoreExternal: Bool
   private let metadata: Metadata
   private let call: Call<SharedPageRequest, SharedPage>
   private let clock: any Clock
