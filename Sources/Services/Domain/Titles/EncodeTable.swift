@@ -17,8 +17,14 @@ public struct EncodeRow {
   public var durationMilliseconds: Int64? { get throws(QueryFailure) { try row.optional("duration_ms") } }
   /// Host IDs.
   public var holders: [String] { get throws(QueryFailure) { try row.required("holders") } }
-  /// When `holders` was written.
-  public var heldAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("held_at") } }
+  public var publishedAtMilliseconds: Int64? { get throws(QueryFailure) { try row.optional("published_at") } }
+  /// When `holders` was written. Only Cassandra 5 can tell that of a set, so `published_at` is always written with it.
+  public var heldAtMicroseconds: Int64? {
+    get throws(QueryFailure) {
+      guard let time: Int64 = try row.optional("held_at") else { return try writtenAtMicroseconds }
+      return time
+    }
+  }
   /// When the manifests' names were written.
   public var writtenAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("written_at") } }
   /// `variants` before it is parsed.
@@ -73,10 +79,15 @@ public enum EncodeTable {
       job_id, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, quality, report, holders, \
       WRITETIME(dash_path) AS written_at
       """
-    case files = "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at, report"
+    case files = """
+      video_id, dash_path, hls_path, trick_play_path, holders, published_at, WRITETIME(published_at) AS held_at, \
+      WRITETIME(dash_path) AS written_at, report
+      """
     /// For the table of an older release.
-    case filesWithoutReport =
-      "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at"
+    case filesWithoutReport = """
+      video_id, dash_path, hls_path, trick_play_path, holders, published_at, WRITETIME(published_at) AS held_at, \
+      WRITETIME(dash_path) AS written_at
+      """
   }
 
   public static let table = ServiceTable(
@@ -133,8 +144,9 @@ public enum EncodeTable {
         + " quality = ? WHERE video_id = ?", (texts + [videoID]).map { .text($0) })
   }
 
-  public static func set(holders: [String], of videoID: String) -> SimpleStatement {
+  public static func set(holders: [String], publishedAtMilliseconds: Int64, of videoID: String) -> SimpleStatement {
     SimpleStatement(
-      "UPDATE marquee.encodes SET holders = ? WHERE video_id = ?", [.texts(set: holders), .text(videoID)])
+      "UPDATE marquee.encodes SET holders = ?, published_at = ? WHERE video_id = ?",
+      [.texts(set: holders), .timestamp(publishedAtMilliseconds), .text(videoID)])
   }
 }

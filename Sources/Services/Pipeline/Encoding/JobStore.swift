@@ -27,6 +27,7 @@ struct PlacedTitle: Sendable {
   var holders: [String]
   /// When that was written, in microseconds since the Unix epoch.
   var heldAt: Int64
+  var publishedAtMilliseconds: Int64?
   /// Where it waits for an editor, and for how many seconds more.
   var waiting: (publication: Publication, seconds: Int)?
 }
@@ -426,7 +427,7 @@ final class JobStore {
       let report = try? row.report
       return PlacedTitle(
         videoID: try row.videoID, roots: Publication.roots(playlists, report: report), holders: try row.holders,
-        heldAt: try row.heldAtMicroseconds ?? 0)
+        heldAt: try row.heldAtMicroseconds ?? 0, publishedAtMilliseconds: try row.publishedAtMilliseconds)
     }
   }
 
@@ -460,14 +461,16 @@ final class JobStore {
 
   /// A title's files stand on other nodes now; unless it was published anew meanwhile, with others.
   func move(_ title: PlacedTitle, to holders: [String]) async throws(QueryFailure) {
-    var statement = EncodeTable.set(holders: holders, of: title.videoID)
+    let publishedAt = title.publishedAtMilliseconds ?? title.heldAt / 1000
+    var statement = EncodeTable.set(holders: holders, publishedAtMilliseconds: publishedAt, of: title.videoID)
     if case (var held, let seconds)? = title.waiting {
       held.holders = holders
       statement = SimpleStatement(
         "UPDATE marquee.held_encodes USING TTL ? SET publication = ? WHERE job_id = ?",
         [.int(seconds), .text(held.json.text), .uuid(held.jobID)])
     }
-    _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1)
+    // Each move by an earlier release has added a microsecond that `heldAt` does not show.
+    _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1_000)
   }
 
   /// Tells the catalog the measured length, and name and type where it has none. These are dated back, so that an

@@ -59,7 +59,8 @@ public struct SchemaUpgrade: Equatable, Sendable {
         obstacles.append("\(table) has \(column.name) as \(type), not \(definition)")
       }
     } else if column.kind == .static || column.kind == .regular {
-      statements.append("ALTER TABLE \(table) ADD IF NOT EXISTS \(definition)")
+      // Not every server knows ADD IF NOT EXISTS.
+      statements.append("ALTER TABLE \(table) ADD \(definition)")
     } else {
       obstacles.append("\(table) lacks the key column \(definition)")
     }

@@ -8,22 +8,19 @@ public enum ExternalFailure: Equatable, Sendable {
   case unreachable(String)
   /// With the node's own words.
   case credentials(String)
-  case tooOld(version: String)
+  case lacksFeature(String, node: String)
   case noSuchDatacenter(String, found: [String])
   /// With the node's own words.
   case permission(String)
   case replication
   case readOnly
 
-  /// The services need MAXWRITETIME.
-  static let minMajorVersion = 5
-
   /// It names no address and no user.
   var cause: String {
     switch self {
     case .unreachable: "the external store cannot be reached"
     case .credentials: "the external store refuses this node's credentials"
-    case .tooOld: "the external store's version is too old"
+    case .lacksFeature(let name, _): "the external store does not support \(name)"
     case .noSuchDatacenter: "the external store has no node in the configured datacenter"
     case .permission: "this node lacks a permission in the external store"
     case .replication: "the external store's replication cannot give a quorum"
@@ -36,7 +33,7 @@ public enum ExternalFailure: Equatable, Sendable {
   public var text: String {
     switch self {
     case .unreachable(let details), .credentials(let details), .permission(let details): "\(cause): \(details)"
-    case .tooOld(let version): "\(cause): \(version)"
+    case .lacksFeature(_, let node): "\(cause): \(node)"
     case .noSuchDatacenter(let name, let found):
       (name.isEmpty ? "no local datacenter is set" : "there is no datacenter \(name)")
         + "; the external store has \(found.joined(separator: ", "))"
@@ -48,7 +45,7 @@ public enum ExternalFailure: Equatable, Sendable {
     switch self {
     case .unreachable: "start the cluster, or check contact_points and ca_file in store.external"
     case .credentials: "check store.external.user and password_file; the file is read again at each attempt"
-    case .tooOld: "use Apache Cassandra \(Self.minMajorVersion).0 or later"
+    case .lacksFeature: "enable that feature, or use a server that has it, such as Apache Cassandra 5.0"
     case .noSuchDatacenter: "set store.external.local_datacenter"
     case .permission: "GRANT SELECT and MODIFY on the keyspaces, and CREATE and ALTER for schema changes"
     case .replication: "change it with ALTER KEYSPACE, then repair the keyspace"

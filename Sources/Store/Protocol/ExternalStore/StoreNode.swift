@@ -119,9 +119,22 @@ public final class StoreNode {
 
   private func take(version response: Response?) {
     if case .rows(let found)? = response { version = found.rows.first?.text(at: 0) ?? "" }
-    guard Int(version.prefix { $0 != "." }) ?? 0 >= ExternalFailure.minMajorVersion else {
-      return fail(.tooOld(version: "\(endpoint) has \(version)"))
+    probe(StoreFeature.all[...])
+  }
+
+  private func probe(_ features: ArraySlice<StoreFeature>) {
+    guard let feature = features.first else { return becomeReady() }
+    send(.prepare(feature.probe)) { [self] response in
+      guard let response, client != nil else { return }
+      // A server that checks permissions here has understood the statement.
+      if case .error(let error) = response, error.code == .syntaxError || error.code == .invalid {
+        return fail(.lacksFeature(feature.name, node: "\(endpoint), version \(version), says: \(error.message)"))
+      }
+      probe(features.dropFirst())
     }
+  }
+
+  private func becomeReady() {
     let wasDown = state != .connecting
     state = .ready
     pause = Self.firstPause

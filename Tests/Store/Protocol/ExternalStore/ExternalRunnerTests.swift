@@ -122,10 +122,11 @@ extension Result<Rows, QueryFailure>? {
     store.connect()
     #expect(store.run(select).failure == ExternalFailure.unreachable("").queryFailure)
     store.members[0].version = "4.1.3"
+    store.members[0].unknownWord = " IF "
     try store.listen(store.members[0])
     store.net.pass(seconds: 3)
-    #expect(store.runner?.cluster.failure == .tooOld(version: "127.0.0.101:9042 has 4.1.3"))
-    store.members[0].version = "5.0.6"
+    #expect(store.run(select).failure?.message == "the external store does not support lightweight transactions")
+    store.members[0].unknownWord = nil
     store.net.pass(seconds: 3)
     #expect(store.run(select).isSuccess)
   }

@@ -24,6 +24,8 @@ final class ScriptedCluster {
     var datacenter = "dc1"
     var token: Token
     var version = "5.0.6"
+    /// It cannot prepare a statement with this word.
+    var unknownWord: String?
     var behaviour = Behaviour.answers
     var prepared: Set<[UInt8]> = []
     var executions: [QueryParameters] = []
@@ -124,6 +126,8 @@ private final class ScriptedConnection: StreamHandler {
   private func take(_ request: Request, _ writer: ResponseWriter) {
     var bytes = ByteWriter()
     switch request {
+    case .prepare(let text, _) where member.unknownWord.map { text.contains($0) } == true:
+      writer.error(ErrorMessage(.syntaxError, "no viable alternative"), to: &bytes)
     case .prepare(let text, _):
       member.prepared.insert(Array(text.utf8))
       writer.prepared(
