@@ -19,6 +19,8 @@ struct ExternalReview {
   /// Nil if the schema could not be read.
   private(set) var missing: SchemaUpgrade?
   private(set) var lacksReplication = false
+  /// Nil if the store does not show it to this user.
+  private(set) var paxosVariant: String?
 
   init(runner: ExternalRunner, session: Session, settings: Configuration.ExternalStore) {
     self.runner = runner
@@ -31,6 +33,7 @@ struct ExternalReview {
   mutating func run(_ schema: ExternalSchema) async {
     if let failure = cluster.failure { return add(failure) }
     checkNodes()
+    paxosVariant = await cluster.setting("paxos_variant")
     if runner.isReadOnly { add(ExternalFailure.readOnly.text, remedy: ExternalFailure.readOnly.remedy) }
     if settings.security == .plain, !cluster.nodes.allSatisfy({ InternetAddress.isLoopback($0.endpoint.host) }) {
       add("passwords and data are sent to it unencrypted", remedy: "set store.external.ca_file")

@@ -33,6 +33,7 @@ final class ExternalStoreService: SchemaKeeper {
   /// What the last review has found missing; nil if it could not tell.
   private var missing: SchemaUpgrade?
   private var isApplying = false
+  private var paxosVariant: String?
 
   /// - Parameter secretLine: reads a password file.
   init(node: Node, tables: [ServiceTable], secretLine: @escaping (_ path: String) throws -> String) {
@@ -84,7 +85,9 @@ final class ExternalStoreService: SchemaKeeper {
       StoreReport.Member(address: "\($0.endpoint)", isUp: $0.isUp, version: $0.version.isEmpty ? nil : $0.version)
     }
     let problems = findings.map { StoreReport.Finding(text: $0.text, remedy: $0.remedy, isFailure: $0.isFailure) }
-    return StoreReport(isExternal: true, datacenter: cluster.localDatacenter, nodes: nodes, findings: problems)
+    return StoreReport(
+      isExternal: true, datacenter: cluster.localDatacenter, paxosVariant: paxosVariant, nodes: nodes,
+      findings: problems)
   }
 
   func missingSchema() async throws(QueryFailure) -> SchemaUpgrade { try await schema.plan() }
@@ -110,6 +113,7 @@ final class ExternalStoreService: SchemaKeeper {
     }
     findings = review.findings
     missing = review.missing
+    paxosVariant = review.paxosVariant
     runner.lacksReplication = review.lacksReplication
   }
 

@@ -34,12 +34,14 @@ public struct StoreReport: APIObject, Sendable {
   public static let blank = Self()
   var isExternal = false
   var datacenter: String?
+  var paxosVariant: String?
   var nodes: [Member] = []
   public var findings: [Finding] = []
 
   public mutating func list(_ field: inout APIFields) {
     field("is_external", &isExternal)
     field("datacenter", &datacenter, "The external store's local datacenter.")
+    field("paxos_variant", &paxosVariant, "Absent if the store does not show its settings to this user.")
     field("nodes", &nodes, "The nodes of that datacenter.")
     field("findings", &findings)
   }
@@ -50,5 +52,6 @@ public struct StoreReport: APIObject, Sendable {
   var summary: String {
     let versions = Set(nodes.compactMap(\.version)).sorted().joined(separator: ", ")
     return "Cassandra \(versions), \(nodes.count(where: \.isUp)) of \(nodes.count) nodes up in \(datacenter ?? "")"
+      + ", paxos_variant \(paxosVariant ?? "unknown (it needs SELECT on system_views.settings)")"
   }
 }

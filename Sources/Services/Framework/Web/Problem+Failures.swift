@@ -27,7 +27,7 @@ extension HTTPRefusal: ProblemConvertible {
 /// What the store says, without its words: they may hold data.
 extension QueryFailure: ProblemConvertible {
   public var problem: Problem {
-    if case .request(.externalStore(let cause)) = self {
+    if let cause = externalCause {
       Problem(
         503, "unavailable", "The database is unavailable", "Retry shortly: \(cause).", retryAfterSeconds: 2)
     } else if saysSchemaIsMissing {

@@ -59,6 +59,10 @@ public enum QueryFailure: Error, Equatable, Sendable {
   }
 }
 
+extension QueryFailure: CustomStringConvertible {
+  public var description: String { message }
+}
+
 // What a caller may want to know, whatever the case is.
 extension QueryFailure {
   /// Replicas were missing, late or failing, not the statement wrong: fewer of them may do it.
@@ -68,6 +72,15 @@ extension QueryFailure {
       .request(.writeFailure), .request(.externalStore):
       true
     default: false
+    }
+  }
+
+  /// What any client may be told, if an external store is at fault.
+  public var externalCause: String? {
+    switch self {
+    case .request(.externalStore(let cause)): cause
+    case .request(.unavailable(_, _, _, RequestFailure.externalPlace)): "too few nodes of the external store are up"
+    default: nil
     }
   }
 

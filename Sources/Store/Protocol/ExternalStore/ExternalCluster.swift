@@ -156,6 +156,12 @@ public final class ExternalCluster {
     return false
   }
 
+  /// A value of cassandra.yaml on one node. Nil if it is not shown to this user.
+  public func setting(_ name: StaticString) async -> String? {
+    let node = nodes.first { $0.state == .ready && !$0.isSuspect }
+    return await node?.rows("SELECT value FROM system_views.settings WHERE name = '\(name)'")?.rows.first?.text(at: 0)
+  }
+
   // MARK: Following the topology
 
   private func tick() {

@@ -14,6 +14,8 @@ public enum ExternalFailure: Equatable, Sendable {
   case permission(String)
   case replication
   case readOnly
+  /// A write may have been applied.
+  case timedOut
 
   /// It names no address and no user.
   var cause: String {
@@ -24,6 +26,7 @@ public enum ExternalFailure: Equatable, Sendable {
     case .noSuchDatacenter: "the external store has no node in the configured datacenter"
     case .permission: "this node lacks a permission in the external store"
     case .replication: "the external store's replication cannot give a quorum"
+    case .timedOut: "the external store did not complete a request in time"
     case .readOnly: "the external store is read-only while its data is being moved"
     }
   }
@@ -37,7 +40,7 @@ public enum ExternalFailure: Equatable, Sendable {
     case .noSuchDatacenter(let name, let found):
       (name.isEmpty ? "no local datacenter is set" : "there is no datacenter \(name)")
         + "; the external store has \(found.joined(separator: ", "))"
-    case .replication, .readOnly: cause
+    case .replication, .readOnly, .timedOut: cause
     }
   }
 
@@ -49,6 +52,7 @@ public enum ExternalFailure: Equatable, Sendable {
     case .noSuchDatacenter: "set store.external.local_datacenter"
     case .permission: "GRANT SELECT and MODIFY on the keyspaces, and CREATE and ALTER for schema changes"
     case .replication: "change it with ALTER KEYSPACE, then repair the keyspace"
+    case .timedOut: "check its nodes with nodetool status"
     case .readOnly: "finish the move, or remove store.external.read_only"
     }
   }

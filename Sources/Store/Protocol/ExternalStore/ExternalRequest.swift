@@ -1,5 +1,6 @@
-// One request on its way through the external store's nodes, until it is answered or its deadline has passed. An
-// idempotent request that takes long is also sent to the next node, and the first answer counts.
+// One request on its way through the external store's nodes, until it is answered or its deadline has passed. A read
+// that is unusually slow, or an idempotent request at a suspect node, is also sent to the next node. The first answer
+// counts.
 
 import Base
 import Frames
@@ -12,7 +13,7 @@ final class ExternalRequest {
   private static let maxPreparations = 3
   private static let checkInterval = Duration.milliseconds(500)
   private static let startInterval = Duration.milliseconds(20)
-  /// How long a request that cannot be repeated waits for a suspect node, such as one that collects garbage.
+  /// How long a request that cannot go elsewhere waits for a suspect node, such as one that collects garbage.
   private static let suspectPatience = Duration.seconds(2)
 
   private let runner: ExternalRunner
@@ -23,11 +24,12 @@ final class ExternalRequest {
   private let deadline: Instant
   private var completion: ((Result<Response, QueryFailure>) -> Void)?
   private var tried: [StoreNode] = []
-  private var outstanding = 0
+  private var outstanding: [StoreNode] = []
   private var preparations = 0
   private var lastFailure: QueryFailure?
   private var sentAt = Instant.never
   private var timer: TimerToken?
+  private var speculationTimer: TimerToken?
 
   private var cluster: ExternalCluster { runner.cluster }
   private var now: Instant { cluster.world.clock.now }
@@ -53,33 +55,51 @@ final class ExternalRequest {
       return
     }
     scheduleCheck()
+    if policy.speculates, let delay = statement.latency.speculationDelay {
+      runner.speculations.noteRead()
+      speculationTimer = cluster.world.timers.schedule(after: delay, speculate)
+    }
     tryNextNode()
+  }
+
+  private func speculate() {
+    speculationTimer = nil
+    guard tried.count == 1, let node = cluster.coordinator(for: route, besides: tried), !node.isSuspect,
+      runner.speculations.spend()
+    else { return }
+    attempt(on: node)
   }
 
   private func tryNextNode() {
     guard tried.count < Self.maxNodes, let node = cluster.coordinator(for: route, besides: tried) else {
-      guard outstanding == 0 else { return }
+      guard outstanding.isEmpty else { return }
       let busy = QueryFailure.request(.overloaded("too many requests are waiting for the external store"))
       // An attempt that may have run must not be reported as one that never began.
       return finish(.failure(lastFailure ?? cluster.failure?.queryFailure ?? busy))
     }
+    attempt(on: node)
+  }
+
+  private func attempt(on node: StoreNode) {
     if !tried.isEmpty { runner.counters.retries += 1 }
     tried.append(node)
-    outstanding += 1
+    outstanding.append(node)
     send(to: node)
   }
 
   private func send(to node: StoreNode) {
     sentAt = now
-    node.send(request()) { [self] response in
+    node.send(request()) { [self, sentAt] response in
       guard completion != nil else { return }
       switch response {
-      case nil: take(policy.unanswered)
+      case nil: take(policy.unanswered, from: node)
       case .error(let error)? where error.code == .unprepared && preparations < Self.maxPreparations: prepare(on: node)
       case .error(let error)?:
         if error.code == .unauthorized { runner.refusedPermission(error.message) }
-        take(policy.decision(on: error))
-      case let response?: finish(.success(response))
+        take(policy.decision(on: error), from: node)
+      case let response?:
+        if policy.speculates { statement.latency.record(now - sentAt) }
+        finish(.success(response))
       }
     }
   }
@@ -93,14 +113,17 @@ final class ExternalRequest {
       case .prepared(let prepared)?:
         statement.take(prepared)
         send(to: node)
-      case .error(let error)?: take(policy.decision(on: error))
-      default: take(RetryPolicy.Decision(triesAnotherNode: true, failure: ExternalFailure.unreachable("").queryFailure))
+      case .error(let error)?: take(policy.decision(on: error), from: node)
+      default:
+        take(
+          RetryPolicy.Decision(triesAnotherNode: true, failure: ExternalFailure.unreachable("").queryFailure),
+          from: node)
       }
     }
   }
 
-  private func take(_ decision: RetryPolicy.Decision) {
-    outstanding -= 1
+  private func take(_ decision: RetryPolicy.Decision, from node: StoreNode) {
+    outstanding.removeAll { $0 === node }
     lastFailure = decision.failure
     if decision.triesAnotherNode { tryNextNode() } else { finish(.failure(decision.failure)) }
   }
@@ -111,18 +134,18 @@ final class ExternalRequest {
 
   private func check() {
     timer = nil
-    let isSuspect = tried.last?.isSuspect ?? false
-    let isAbandoned = !policy.kind.isIdempotent && isSuspect && now - sentAt >= Self.suspectPatience
+    let isSuspect = outstanding.allSatisfy(\.isSuspect)
+    if policy.kind.isIdempotent, isSuspect, now < deadline { tryNextNode() }
+    guard completion != nil else { return }
+    let isAbandoned = isSuspect && now - sentAt >= Self.suspectPatience
     guard now < deadline, !isAbandoned else { return finish(.failure(policy.unanswered.failure)) }
     scheduleCheck()
-    // A node that answers pings is only slow, and a second copy of the request would add to that.
-    if policy.kind.isIdempotent, isSuspect { tryNextNode() }
   }
 
   private func finish(_ result: Result<Response, QueryFailure>) {
     guard let completion else { return }
     self.completion = nil
-    if let timer { cluster.world.timers.cancel(timer) }
+    for case let timer? in [timer, speculationTimer] { cluster.world.timers.cancel(timer) }
     completion(result)
   }
 }

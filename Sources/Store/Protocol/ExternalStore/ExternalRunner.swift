@@ -38,12 +38,17 @@ public final class ExternalRunner: StatementRunner {
   public var isReadOnly = false
   /// Set after each check of the keyspaces, so that "unavailable" can name its cause.
   public var lacksReplication = false
+  var speculations = SpeculationBudget()
+  private let serialReads: SerialReadQueue
   private var statements = BoundedCache<String, ExternalStatement>(capacity: maxStatements)
   private var waitingBytes = 0
   private var watch: Watch?
   private var nextPermissionLine = Instant(nanoseconds: .min)
 
-  public init(cluster: ExternalCluster) { self.cluster = cluster }
+  public init(cluster: ExternalCluster) {
+    self.cluster = cluster
+    serialReads = SerialReadQueue(world: cluster.world)
+  }
 
   /// As `QueryEngine.watch`, for the writes that go through this runner.
   public func watch(_ tables: Set<String>, except owner: Principal, tell: @escaping ([UInt8]) -> Void) {
@@ -69,7 +74,18 @@ public final class ExternalRunner: StatementRunner {
     }
     prepare(statement, deadline: deadline) { [self] failure in
       if let failure { return finish(.failure(failure)) }
-      execute(statement, values, options, for: principal, deadline: deadline, completion: finish)
+      let bound: [BoundValue]
+      do throws(QueryFailure) { bound = try statement.bound(values) } catch { return finish(.failure(error)) }
+      guard statement.verb == .select, options.consistency == .serial, options.pagingState == nil else {
+        return execute(statement, bound, options, for: principal, deadline: deadline, completion: finish)
+      }
+      let read = { [self] (done: @escaping SerialReadQueue.Completion) in
+        let latest = cluster.world.clock.now + StoreNode.requestTimeout
+        execute(statement, bound, options, for: principal, deadline: latest, completion: done)
+      }
+      let cells = bound.map { value -> [UInt8]? in if case .bytes(let bytes) = value { bytes } else { nil } }
+      let key = SerialReadQueue.Key(text: cql, values: cells, pageSize: options.pageSize)
+      serialReads.run(key, deadline: deadline, read: read, completion: finish)
     }
   }
 
@@ -112,11 +128,9 @@ public final class ExternalRunner: StatementRunner {
   }
 
   private func execute(
-    _ statement: ExternalStatement, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
+    _ statement: ExternalStatement, _ bound: [BoundValue], _ options: SessionOptions, for principal: Principal,
     deadline: Instant, completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
-    let bound: [BoundValue]
-    do { bound = try statement.bound(values) } catch { return completion(.failure(error)) }
     let kind = statement.kind(hasTimestamp: options.timestampMicroseconds != nil)
     // The embedded store shows a decided transaction to every later quorum read. Cassandra does once a quorum has
     // committed it.

@@ -18,6 +18,7 @@ final class ExternalStatement {
   private(set) var prepared: PreparedResponse?
   /// Whether a result's columns are always those of `prepared`, so that a node need not send them.
   let hasFixedColumns: Bool
+  var latency = LatencyEstimate()
   private var specifications: [ColumnSpecification] = []
   private var columns = ResultColumns.none
 

@@ -32,10 +32,12 @@ struct RetryPolicy {
   /// For a request that was sent, and may or may not have run.
   var unanswered: Decision { Decision(triesAnotherNode: kind.isIdempotent, failure: timeout) }
 
+  /// Two serial reads would contend.
+  var speculates: Bool { kind == .read && !consistency.isSerial }
+
   private var timeout: QueryFailure {
     switch kind {
-    case .read: .request(.readTimeout(consistency, received: 0, required: 1, hasData: false))
-    case .timestampedWrite, .write: .request(.writeTimeout(consistency, received: 0, required: 1, .simple))
+    case .read, .timestampedWrite, .write: ExternalFailure.timedOut.queryFailure
     case .conditionalWrite: .request(.unknownOutcome(.serial, accepted: 0, required: 1))
     }
   }
@@ -46,7 +48,8 @@ struct RetryPolicy {
     case .unavailable:
       // Nothing has run, and another coordinator may see more replicas.
       guard case .unavailable(_, let required, let alive) = error.details else { return unanswered }
-      let failure = RequestFailure.unavailable(consistency, required: Int(required), alive: Int(alive))
+      let failure = RequestFailure.unavailable(
+        consistency, required: Int(required), alive: Int(alive), place: RequestFailure.externalPlace)
       return Decision(triesAnotherNode: true, failure: .request(failure))
     case .isBootstrapping:
       return Decision(triesAnotherNode: true, failure: ExternalFailure.unreachable("").queryFailure)

@@ -77,8 +77,11 @@ public enum RequestFailure: Error, Equatable, Sendable {
   case tableGone
   /// The partition has this timestamp, which is so far ahead of the clock that nothing written now would be seen.
   case timestampAhead(Int64)
-  /// The services' external store cannot be used; nothing was done. The cause may be shown to any client.
+  /// The services' external store cannot be used, or has not answered. The cause may be shown to any client.
   case externalStore(String)
+
+  /// The `place` of an external store's replicas.
+  public static let externalPlace = " in the external store"
 }
 
 extension Requirement.Share {

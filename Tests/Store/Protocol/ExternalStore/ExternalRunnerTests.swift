@@ -93,6 +93,39 @@ extension Result<Rows, QueryFailure>? {
     #expect(store.executions == [3, 2, 0])
   }
 
+  @Test(arguments: [Consistency.localQuorum, .serial])
+  func `a slow read goes to a second node at once, unless it is serial`(level: Consistency) {
+    store.connect()
+    #expect(store.run(select).isSuccess)
+    store.members[0].behaviour = .paused
+    _ = store.run(select, SessionOptions(consistency: level), seconds: 0)
+    store.net.pass(.milliseconds(10))
+    #expect(store.executions == [2, level == .serial ? 0 : 1, 0])
+  }
+
+  @Test func `a read gives up on a paused store, and names it`() throws {
+    let single = try ScriptedCluster(count: 1)
+    single.connect()
+    #expect(single.run(select).isSuccess)
+    single.members[0].behaviour = .paused
+    let failure = try #require(single.run(select, seconds: 3).failure)
+    #expect("\(failure)" == "the external store did not complete a request in time")
+    #expect(failure.externalCause == failure.message)
+  }
+
+  @Test func serialReadsShareOnlyALaterRound() {
+    store.connect()
+    #expect(store.run(select).isSuccess)
+    var executionsAtAnswer: [Int] = []
+    for _ in 0..<4 {
+      store.runner?.run(select, ["key"], SessionOptions(consistency: .serial), for: .service("test")) { _ in
+        executionsAtAnswer.append(store.executions[0])
+      }
+    }
+    store.net.pass(seconds: 1)
+    #expect(executionsAtAnswer == [2, 3, 3, 3])
+  }
+
   @Test func `a lightweight transaction at a paused node ends as unknown`() {
     store.connect()
     #expect(store.run(conditional).isSuccess)
