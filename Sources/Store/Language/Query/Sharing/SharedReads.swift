@@ -174,8 +174,11 @@ public final class SharedReads: StatementRunner {
       for waiter in waiters { waiter.done(newest) }
     }
     if let reading = entry.reading(after: notBefore) { return finish(reading) }
+    // The tree saves nothing for a title that few are watching, and would add hops as the cluster grows.
+    let isRare = !isPoll && entry.nextFetch < clock.now - .seconds(10)
     entry.nextFetch = clock.now + Self.pause
-    let position = position(of: entry, isPoll: isPoll)
+    let position =
+      isRare ? tree.position(key: entry.statement.valuesHash, fanOut: .max) : position(of: entry, isPoll: isPoll)
     avoided = avoided.filter { $0.value > clock.now }
     guard let parent = position.parent, avoided[parent] == nil else {
       return readStore(entry.statement, notBefore: notBefore, finish)
