@@ -47,7 +47,8 @@ def show(kind: str, nodes: int, run: Run) -> Run:
 def unit_costs(run: Run) -> dict[str, dict[str, float]]:
     """One size as a costs file has it. The simulator counts no CPU."""
     idle = {figure: run["idle"].mean_node.get(figure, 0) for figure in ("operations", "bytes", "cpu_us")}
-    costs = {"idle": idle}
+    requests = run["idle"].coordinated_requests
+    costs = {"idle": idle | {"own_operations": idle["operations"] * min(requests) / statistics.mean(requests)}}
     for name, request in REQUESTS.items():
         phase = run[name]
         costs[request] = {

@@ -35,6 +35,8 @@ class Phase:
     busiest_partition: dict[str, Any] = field(default_factory=dict)
     # Over the whole phase.
     range_reads_per_node: float = 0
+    # By node, over the whole phase.
+    coordinated_requests: list[float] = field(default_factory=list)
 
 
 # By name: idle, starting, playing, and in the simulator premiere, which is the last two together, and restarting.
@@ -66,6 +68,7 @@ def simulate(nodes: int, start_seconds: int = 2) -> Run:
                 "rows": max(partition["rows"] for partition in partitions) / seconds,
             },
             sum(phase["range_reads"].values()) / nodes,
+            phase["coordinated_requests"],
         )
     return run
 
@@ -75,6 +78,7 @@ def read_counters(cluster: LargeCluster, node: int) -> Counts:
     return {
         "operations": metrics["marquee_storage_reads_total"] + metrics["marquee_storage_mutations_total"],
         "bytes": metrics["marquee_peer_sent_bytes_total"] + metrics["marquee_peer_received_bytes_total"],
+        "requests": metrics["marquee_coordinator_reads_total"] + metrics["marquee_coordinator_writes_total"],
         "cpu_us": cluster.cpu_seconds([node]) * 1e6,
         "seconds": time.monotonic(),
     }
@@ -91,6 +95,7 @@ def count(cluster: LargeCluster, work: Callable[[], object], requests_per_node: 
         {name: max(values) for name, values in rates.items()},
         {name: sum(values) / len(values) for name, values in rates.items()},
         requests_per_node * len(changes) / sum(one["seconds"] for one in changes),
+        coordinated_requests=[one["requests"] for one in changes],
     )
 
 

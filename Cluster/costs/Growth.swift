@@ -2,6 +2,9 @@
 //
 // Each figure is fitted as a + b / nodes. The second term is the share of a request's replicas that are local, or of
 // the jobs that only one node runs. No term grows with the cluster.
+//
+// Idle operations are the exception. Shared polls become more frequent over the first few nodes and then level off,
+// which a fit would take for work of every node. So their first term is measured: it is what the quietest node causes.
 
 import Base
 
@@ -23,6 +26,11 @@ public struct Growth {
   private struct Line {
     var limit: Double
     var slope: Double
+
+    init(limit: Double, through point: (nodes: Double, value: Double)) {
+      self.limit = limit
+      slope = (point.value - limit) * point.nodes
+    }
 
     /// By least squares.
     init(_ points: [(nodes: Double, value: Double)]) {
@@ -55,6 +63,11 @@ public struct Growth {
         lines[work, default: []].append(Line(points))
       }
     }
+    guard let largest = sizes.max(by: { $0.nodes < $1.nodes }),
+      let own = try? costs.number("scale", largest.key, "idle", "own_operations")
+    else { return }
+    let mean = try costs.number("scale", largest.key, "idle", "operations")
+    lines[.idle]?[0] = Line(limit: own, through: (largest.nodes, mean))
   }
 
   public func cost(of work: Work, nodes: Double) -> Cost {

@@ -10,7 +10,8 @@ import Testing
   /// A request has 900 - 900 / nodes internode bytes.
   private static func scale(nodes: Int) -> String {
     let request = #"{"operations":6,"bytes":\#(900 - 900 / nodes),"cpu_us":50}"#
-    return #""\#(nodes)":{"idle":{"operations":9,"bytes":9,"cpu_us":0},"manifest":\#(request),"heartbeat":\#(request)}"#
+    let idle = #"{"operations":9,"own_operations":2,"bytes":9,"cpu_us":0}"#
+    return #""\#(nodes)":{"idle":\#(idle),"manifest":\#(request),"heartbeat":\#(request)}"#
   }
 
   private func size(
@@ -40,6 +41,7 @@ import Testing
   @Test func theModelContinuesTheMeasuredSizes() throws {
     let cost = try size().growth.cost(of: .heartbeat, nodes: 150)
     #expect(abs(cost.internodeBytes - 894) < 0.01 && abs(cost.replicaOperations - 6) < 0.01)
+    #expect(try size().growth.cost(of: .idle, nodes: 84).replicaOperations == 3)
     #expect(throws: SizingFailure.self) { try size(sizes: [3]) }
   }
 

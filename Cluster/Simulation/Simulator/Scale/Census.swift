@@ -22,6 +22,7 @@ final class Census {
   private let cluster: SimulatedCluster
   private let began: Int64
   private let bytesBefore: [UInt64]
+  private let requestsBefore: [Int]
   private var nodes: [Count]
   /// Over all replicas.
   private var partitions: [Place: Count] = [:]
@@ -32,7 +33,12 @@ final class Census {
     self.cluster = cluster
     began = cluster.simulation.now
     bytesBefore = cluster.hosts.map { $0.node?.internodeBytes ?? 0 }
+    requestsBefore = cluster.hosts.map(Self.coordinatedRequests)
     nodes = cluster.hosts.map { _ in Count() }
+  }
+
+  private static func coordinatedRequests(of host: SimulatedHost) -> Int {
+    host.node.map { Int($0.coordinator.counters.reads + $0.coordinator.counters.writes) } ?? 0
   }
 
   /// - Parameter key: nil for a scan.
@@ -52,12 +58,14 @@ final class Census {
     let summary = { (reduce: ([Int]) -> Int) in
       JSON.object(figures.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer(Int64(reduce($0.value)))) })
     }
+    let requests = zip(cluster.hosts, requestsBefore).map { Int64(Self.coordinatedRequests(of: $0) - $1) }
     let scans = rangeReads.map { (table: name(of: $0.key), reads: $0.value) }.sorted { $0 < $1 }
     return .object([
       "seconds": .number(Double(cluster.simulation.now - began) / 1e9),
       "busiest_node": summary { $0.max() ?? 0 },
       "all_nodes": summary { $0.reduce(0, +) },
       "busiest_partitions": .array(busiestPartitions),
+      "coordinated_requests": .array(requests.map { .integer($0) }),
       "range_reads": .object(scans.map { JSON.Member($0.table, .integer($0.reads)) }),
     ])
   }
