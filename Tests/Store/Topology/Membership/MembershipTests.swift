@@ -473,7 +473,8 @@ import World
     #expect(remove(bed.nodes[3], at: bed.nodes[3], bed) == .changed)
     #expect(bed.nodes[3].service.topology.outcome(ofRemoving: []) == .unchanged)
     bed.net.pass(seconds: 5)
-    #expect(bed.nodes[2].service.topology.outcome(ofRemoving: []) == .conflict(SchemaConflict(.membersMove)))
+    #expect(
+      bed.nodes[2].service.topology.outcome(ofRemoving: []) == .conflict(SchemaConflict(.tooFewHosts, other: "k")))
   }
 
   /// The one that leads the metadata log, too.
