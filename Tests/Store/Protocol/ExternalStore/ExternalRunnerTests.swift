@@ -85,6 +85,7 @@ extension Result<Rows, QueryFailure>? {
     #expect(store.run(select).isSuccess)
     store.members[0].behaviour = .paused
     #expect(store.run(select, seconds: 2).isSuccess)
+    store.net.pass(seconds: 1)
     #expect(store.run(conditional, seconds: 0).isSuccess)
     #expect(store.executions == [2, 2, 0])
     store.members[0].behaviour = .answers
