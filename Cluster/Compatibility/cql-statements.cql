@@ -438,3 +438,103 @@ SELECT * FROM s WHERE p = sum(1)
 SELECT * FROM s WHERE p = 1 AND c = 2 + (tinyint) 1
 SELECT keyspace_name, view_name, status FROM system_distributed.view_build_status WHERE keyspace_name = 'features' AND view_name = 'by_v'
 SELECT * FROM system."IndexInfo" WHERE table_name = 'features' AND index_name = 'm_keys'
+
+-- Empty and very long keys in views
+CREATE TABLE named (k int PRIMARY KEY, name text)
+CREATE MATERIALIZED VIEW name_first AS SELECT * FROM named WHERE name IS NOT NULL AND k IS NOT NULL PRIMARY KEY (name, k)
+CREATE MATERIALIZED VIEW name_last AS SELECT * FROM named WHERE name IS NOT NULL AND k IS NOT NULL PRIMARY KEY (k, name)
+CREATE MATERIALIZED VIEW computed AS SELECT * FROM named WHERE name IS NOT NULL AND k < 1 + 2 AND k > CAST(1.5 AS int) PRIMARY KEY (name, k) WITH ID = '11111111-1111-4111-8111-111111111111'
+INSERT INTO named (k, name) VALUES (1, '')
+INSERT INTO named (k, name) VALUES (2, 'a')
+INSERT INTO named (k, name) VALUES (3, '<70000 letters>')
+SELECT k, name, token(name) FROM name_first
+SELECT count(*) FROM name_first
+SELECT k FROM name_first WHERE token(name) > -9223372036854775808
+SELECT k FROM name_first WHERE name = ''
+SELECT k FROM name_first WHERE name = '<70000 letters>'
+SELECT k, name FROM name_last
+SELECT k FROM computed
+SELECT id FROM system_schema.views WHERE keyspace_name = 'features' AND view_name = 'computed'
+
+-- The last page
+CREATE TABLE paged (p int, c int, st list<int> static, v int, PRIMARY KEY (p, c))
+CREATE INDEX ON paged (c)
+UPDATE paged SET v = 1 WHERE p IN (1, 2) AND c IN (1, 2)
+SELECT c FROM paged /* pages */
+SELECT c FROM paged LIMIT 4 /* pages */
+SELECT c FROM paged LIMIT 5 /* pages */
+SELECT c FROM paged WHERE p = 1 /* pages */
+SELECT c FROM paged WHERE p = 1 ORDER BY c DESC /* pages */
+SELECT c FROM paged WHERE p IN (1, 2) /* pages */
+SELECT c FROM paged WHERE c = 1 /* pages */
+SELECT c FROM paged WHERE v = 1 ALLOW FILTERING /* pages */
+SELECT c FROM paged PER PARTITION LIMIT 1 /* pages */
+SELECT c FROM paged WHERE p = 1 PER PARTITION LIMIT 2 /* pages */
+SELECT DISTINCT p FROM paged /* pages */
+SELECT p, count(*) FROM paged GROUP BY p /* pages */
+SELECT p, count(*) FROM paged GROUP BY p LIMIT 2 /* pages */
+SELECT k FROM named WHERE k IN (1, 2) /* pages */
+
+-- Selectors, orderings and tuples
+SELECT DISTINCT count(p), max(p) FROM paged
+SELECT DISTINCT token(p), toJson(p), CAST(p AS text) FROM paged
+SELECT DISTINCT (int)p FROM paged
+SELECT DISTINCT count(*) FROM paged
+SELECT DISTINCT p FROM paged WHERE c = 1
+SELECT c FROM paged WHERE p = 1 ORDER BY c ASC, c DESC
+SELECT c FROM paged WHERE p = 1 ORDER BY c DESC, c DESC
+SELECT (int)c, (int)(c + 1), (int)abs(c), (varint)c, (blob)c, (int)(1 + 2) FROM paged WHERE p = 1
+SELECT (bigint)c FROM paged
+SELECT p FROM paged WHERE (c) = (1)
+SELECT p FROM paged WHERE (c) IN ((1))
+SELECT p FROM paged WHERE (c) IN ((1), (2))
+CREATE TABLE floats (k int PRIMARY KEY, f float, g double, u duration, e vector<float, 2>)
+INSERT INTO floats (k, f, g) VALUES (1, 0.1, 0.1)
+INSERT INTO floats (k, f, g) VALUES (2, 1e10, 1e22)
+SELECT CAST(f AS decimal), CAST(g AS decimal), CAST(f AS double) FROM floats
+
+-- SASI's analyzers
+CREATE TABLE tagged (k int PRIMARY KEY, tags text, low text, up text, other text, n int)
+CREATE CUSTOM INDEX ON tagged (tags) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.DelimiterAnalyzer', 'delimiter': '░', 'mode': 'PREFIX', 'analyzed': 'true'}
+CREATE CUSTOM INDEX ON tagged (low) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.NonTokenizingAnalyzer', 'normalize_lowercase': 'true'}
+CREATE CUSTOM INDEX ON tagged (up) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.NonTokenizingAnalyzer', 'normalize_uppercase': 'true', 'max_compaction_flush_memory_in_mb': '10'}
+CREATE CUSTOM INDEX ON tagged (other) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.NonTokenizingAnalyzer', 'normalize_uppercase': 'true', 'case_sensitive': 'false'}
+CREATE CUSTOM INDEX ON tagged (n) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.DelimiterAnalyzer'}
+CREATE CUSTOM INDEX ON tagged (other) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.DelimiterAnalyzer', 'mode': 'CONTAINS'}
+INSERT INTO tagged (k, tags, low, up, other) VALUES (1, '░error░path=/a░', 'Ab', 'Ab', 'abc,Def')
+INSERT INTO tagged (k, tags, low, up, other) VALUES (2, 'errors░░b░b', 'aB', 'aB', 'xyz')
+INSERT INTO tagged (k, tags, low, up) VALUES (3, 'b', 'c', 'c')
+SELECT k FROM tagged WHERE tags LIKE 'error'
+SELECT k FROM tagged WHERE tags LIKE 'err'
+SELECT k FROM tagged WHERE tags LIKE 'err%'
+SELECT k FROM tagged WHERE tags LIKE 'b'
+SELECT k FROM tagged WHERE tags LIKE 'error░b'
+SELECT k FROM tagged WHERE tags LIKE 'err░b%'
+SELECT k FROM tagged WHERE tags LIKE '░'
+SELECT k FROM tagged WHERE tags = 'b'
+SELECT k FROM tagged WHERE tags = 'b' ALLOW FILTERING
+SELECT k FROM tagged WHERE low = 'AB' AND tags LIKE 'b' ALLOW FILTERING
+SELECT k FROM tagged WHERE up LIKE 'a%'
+SELECT k FROM tagged WHERE other LIKE '%bc'
+
+-- Class names, system tables, and dropping what cannot exist
+CREATE TABLE classes (k 'org.apache.cassandra.db.marshal.UTF8Type' PRIMARY KEY, a 'Int32Type', b 'ListType(LongType)', c 'FrozenType(MapType(UTF8Type, Int32Type))', d list<'UUIDType'>, e 'TupleType(Int32Type,UTF8Type)', f 'VectorType(FloatType , 3)')
+SELECT column_name, type FROM system_schema.columns WHERE keyspace_name = 'features' AND table_name = 'classes'
+SELECT * FROM system.table_estimates WHERE keyspace_name = 'nope'
+SELECT * FROM system_views.disk_usage WHERE keyspace_name = 'features' AND table_name = 'classes'
+DROP FUNCTION IF EXISTS x
+DROP FUNCTION IF EXISTS features.x(int, text)
+DROP FUNCTION IF EXISTS system.now
+DROP FUNCTION x(int)
+DROP AGGREGATE IF EXISTS x()
+DROP AGGREGATE x
+DROP TRIGGER IF EXISTS x ON paged
+DROP TRIGGER x ON paged
+
+-- Error codes and messages
+UPDATE floats SET u = 3h-5m WHERE k = 1
+CREATE TYPE "" (a int)
+CREATE TYPE x ("" int)
+DELETE st, v FROM paged WHERE p = 1 IF st = [1]
+UPDATE paged SET v = 1 WHERE p = 1 AND c = 1 IF v IN ?
+SELECT similarity_cosine(e, {1.0, 2.0}) FROM floats

@@ -11,26 +11,45 @@ import time
 from pathlib import Path
 
 from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile, Session
-from cassandra.query import SimpleStatement, tuple_factory
+from cassandra.query import UNSET_VALUE, SimpleStatement, tuple_factory
 
 STATEMENTS = Path(__file__).with_name("cql-statements.cql")
 RECORDED = Path(__file__).with_name("cql-statements-5.0.6.json")
 KEYSPACE = "features"
+# In a statement, this stands for so many letters.
+LONG_TEXT = re.compile(r"<(\d+) letters>")
+# With this comment, a statement's answer is the number of rows in each of its pages.
+PAGES = "/* pages */"
 
 
 def statements() -> list[str]:
     return [line for line in STATEMENTS.read_text().splitlines() if line and not line.startswith("--")]
 
 
+def page_lengths(session: Session, statement: SimpleStatement) -> list[int]:
+    """The driver's own iteration would skip an empty page."""
+    pages = [session.execute(statement)]
+    while pages[-1].paging_state:
+        pages.append(session.execute(statement, paging_state=pages[-1].paging_state))
+    return [len(page.current_rows) for page in pages]
+
+
 def answer(session: Session, text: str) -> str:
-    """A syntax error's text depends on the parser, so only its code counts."""
+    """A syntax error's text depends on the parser, so only its code counts. A last marker is left unset."""
+    text = LONG_TEXT.sub(lambda found: "x" * int(found[1]), text)
     try:
+        if text.endswith(PAGES):
+            return str(page_lengths(session, SimpleStatement(text, fetch_size=2)))
+        if text.endswith(" ?"):
+            session.execute(session.prepare(text), [UNSET_VALUE])
+            return "done"
         result = session.execute(SimpleStatement(text, fetch_size=2 if " IN " not in text else None))
         if not result.column_names:
             return "done"
         types = [kind.cql_parameterized_type() for kind in result.column_types]
         head = ", ".join(f"{name} {kind}" for name, kind in zip(result.column_names, types, strict=True))
-        return "\n".join([head, *(str(row) for row in result)])
+        rows = "\n".join([head, *(str(row) for row in result)])
+        return re.sub("x{100,}", lambda found: f"<{len(found[0])} letters>", rows)
     except Exception as failure:
         found = re.search(r'code=(\w+) \[[^\]]*\] message="(.*)"', str(failure), re.S)
         if not found:

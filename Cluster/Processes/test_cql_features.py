@@ -33,6 +33,10 @@ DIFFERENT = {
     "SELECT k FROM vv ORDER BY c ANN OF [0, 0] LIMIT 1": "not all zeros",
     # Cassandra overflows into the UUID's version.
     "SELECT min_timeuuid(writetime(t)) FROM l": "-1d9e-",
+    # Cassandra names the set's type.
+    "SELECT similarity_cosine(e, {1.0, 2.0}) FROM floats": "requires a float vector argument",
+    # Cassandra keeps the length in 16 bits, and returns a part of the value.
+    "SELECT k, name FROM name_last": "<70000 letters>",
     # Its grammar is another.
     "UPDATE l SET t = '2020-01-01' + 3h-5m WHERE k = 1": "done",
     "SELECT t + P0001-02-03 FROM l": "Undefined column name p0001",
@@ -64,6 +68,27 @@ def test_statements_are_answered_as_by_cassandra(directory):
 def create(opened, replicas):
     for statement in [KEYSPACE % replicas, *SCHEMA]:
         opened.execute(statement)
+
+
+def test_views_page_through_keys_that_no_table_could_have(directory):
+    names = ["", "", "a", "x" * 70_000, "x" * 70_000, "y" * 400_000, "y" * 400_000 + "z"]
+    with running_cluster(directory) as cluster, session() as opened:
+        opened.execute(KEYSPACE % 1)
+        opened.execute("CREATE TABLE t.a (p int, c int, name text, PRIMARY KEY (p, c))")
+        insert = opened.prepare("INSERT INTO t.a (p, c, name) VALUES (0, ?, ?)")
+        for row in enumerate(names):
+            opened.execute(insert, row)
+        for view, key in {"first": "name, p, c", "part": "(p, name), c", "middle": "p, name, c"}.items():
+            created = opened.execute(
+                f"CREATE MATERIALIZED VIEW t.{view} AS SELECT * FROM t.a"
+                f" WHERE p IS NOT NULL AND c IS NOT NULL AND name IS NOT NULL PRIMARY KEY ({key}) WITH ID = 'x'"
+            )
+            assert "ID option is ignored" in created.response_future.warnings[0]
+            verify = ["index", "verify", f"t.{view}", *admin_options(cluster, 1)]
+            wait_until(lambda verify=verify: "complete for 7 rows" in cluster.run(*verify).stdout, 30, "it is built")
+            found = opened.execute(SimpleStatement(f"SELECT c, name FROM t.{view}", fetch_size=1))
+            assert sorted(map(tuple, found)) == list(enumerate(names)), view
+        assert len(list(opened.execute("SELECT DISTINCT name FROM t.first"))) == len(set(names))
 
 
 def test_the_driver_and_cqlsh_round_trip_types_and_counters(directory):
