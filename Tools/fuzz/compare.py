@@ -6,7 +6,8 @@ Both must be up (`marquee cluster up --nodes 1`; the peers' `cassandra/peer up`)
 three random tables (composite keys, clusterings in both directions, statics, collections), and sends writes with
 timestamps that also go backwards, batches, deletes of every kind, and reads with slices, IN, tuples, filters,
 orderings, limits and pages of one, two, three rows. One table is written by conditional statements alone. Tables have user-defined types,
-indexes of both kinds and views; two more hold counters and vectors. Rows, column types and error texts are compared. It
+indexes of both kinds and views; two more hold counters and vectors. corners.py adds empty and very long keys, and an
+object mapper's statements. Rows, the lengths of pages, column types and error texts are compared. It
 exits with 1 where anything differs that `explanation` does not account for; the seed repeats it.
 """
 
@@ -19,6 +20,7 @@ import time
 from collections import Counter
 from decimal import Decimal
 
+import corners
 from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile
 from cassandra.query import SimpleStatement, tuple_factory
 
@@ -88,7 +90,7 @@ class Generator:
             # No zeros at the end: Cassandra keeps those of a clustering, Marquee its shortest form.
             "decimal": lambda: pick(["1.5", "-2", "0", "10", "-0.25"]),
             "smallint": lambda: str(self.random.randint(-2, 2)),
-            "float": lambda: pick(["-1.5", "0", "2.25", "1e10"]),
+            "float": lambda: pick(["-1.5", "0", "0.1", "2.25", "1e10"]),
             "ascii": lambda: "'" + pick(["", "a", "b"]) + "'",
             "timeuuid": lambda: pick(["50554d6e-29bb-11e5-b345-feff819cdc9f", "50554d6e-29bb-11e4-b345-feff819cdc9f"]),
             "frozen<list<int>>": lambda: self.value("list<int>"),
@@ -340,6 +342,10 @@ class Generator:
         if numbers:
             one, other = (self.random.choice(numbers) for _ in range(2))
             whole.append(f"{one} {self.random.choice('+-*')} {other}, {one} / 3, -{one}")
+        for name, kind in plain:
+            if name in numbers or kind == "float":
+                other = self.random.choice(["text", "int", "bigint", "smallint", "float", "double", "varint"])
+                whole.append(f"CAST({name} AS decimal), CAST({name} AS {other}), ({kind}){name}")
         if plain:
             whole.append(", ".join(f"toJson({name})" for name, _ in table.statics + table.regulars))
         for name, kind in table.statics + table.regulars:
@@ -362,6 +368,10 @@ class Generator:
             return f"SELECT {self.random.choice(['*', 'count(*)', 'JSON *'])} FROM {view}{where}{self.limits()}"
         if draw < 0.15:
             names = ", ".join(name for name, _ in table.partition_key + table.statics)
+            if self.chance(0.4):
+                key = [name for name, _ in table.partition_key]
+                form = self.random.choice(["count({})", "max({})", "toJson({})", "CAST({} AS text)", None])
+                names = ", ".join(map(form.format, key)) if form else f"token({', '.join(key)})"
             return f"SELECT DISTINCT {names} FROM {table.name}"
         if draw < 0.3:
             return f"SELECT {selection} FROM {table.name}{self.limits()}"
@@ -377,6 +387,7 @@ class Generator:
         if table.clustering and isSingle and self.chance(0.4):
             turned = {"ASC": "DESC", "DESC": "ASC"} if self.chance(0.5) else {"ASC": "ASC", "DESC": "DESC"}
             ordered = table.clustering[: self.random.randint(1, len(table.clustering))]
+            ordered += ordered[:1] * self.chance(0.2)
             text += " ORDER BY " + ", ".join(f"{name} {turned[direction]}" for name, _, direction in ordered)
         return text + self.limits()
 
@@ -389,6 +400,8 @@ class Generator:
                 None: f"{name} {operator} {value}", "values": f"{name} CONTAINS {value}",
                 "keys": f"{name} CONTAINS KEY {value}", "entries": f"{name}[{self.value('text')}] = {value}",
             }[part]
+            if name[0] == "c" and operator == "=" and self.chance(0.3):
+                conditions[name] = self.random.choice([f"({name}) = ({value})", f"({name}) IN (({value}))"])
         where = " AND ".join(conditions.values())
         if self.chance(0.15) and not any(name[0] == "p" for name in conditions):
             where += f" AND {self.partition(table)}"
@@ -451,16 +464,28 @@ def connect(address):
 
 def answer(session, text, page):
     try:
-        result = session.execute(SimpleStatement(text, fetch_size=page))
+        statement = SimpleStatement(text, fetch_size=page)
+        result = session.execute(statement)
         if not result.column_names:
             return "done"
         kinds = [kind.cql_parameterized_type() for kind in result.column_types]
+        pages = [result]
+        while pages[-1].paging_state:
+            pages.append(session.execute(statement, paging_state=pages[-1].paging_state))
+        found = [row for one in pages for row in one.current_rows]
         # A computed decimal may have other zeros at its end.
-        rows = [tuple(value.normalize() if isinstance(value, Decimal) else value for value in row) for row in result]
-        return str(list(zip(result.column_names, kinds))), [str(row) for row in rows]
+        rows = [tuple(value.normalize() if isinstance(value, Decimal) else value for value in row) for row in found]
+        return str(list(zip(result.column_names, kinds))), [str(row) for row in rows], [len(one.current_rows) for one in pages]
     except Exception as failure:  # Whatever a driver makes of it is the answer.
         words = re.search(r'code=(\w+) \[[^\]]*\] message="(.*)"', str(failure), re.S)
         return f"{words.group(1)} {words.group(2)}" if words else repr(failure)
+
+
+def without_index(text):
+    """The same query with ranges, which plain indexes and those of text cannot answer; None if that changes nothing."""
+    scan = re.sub(r"\((c\d)\) (?:=|IN) \(+([^\s()]+)\)+", r"\1 = \2", text)
+    scan = re.sub(r"\b([pcsv]\d) = ([^\s{\[(]+)", r"\1 >= \2 AND \1 <= \2", scan)
+    return scan.removesuffix(" ALLOW FILTERING") + " ALLOW FILTERING" if scan != text else None
 
 
 def explanation(generator, text, ours, theirs):
@@ -471,9 +496,13 @@ def explanation(generator, text, ours, theirs):
         return "invalid on both sides, in other words"
     if isinstance(ours, str) or isinstance(theirs, str):
         return None
+    if ours == (theirs[0].replace("to_json", "tojson"), *theirs[1:]):
+        return "Cassandra names toJson as it was first spelled for that type"
+    if "by_long" in text and ours[1] != theirs[1] == [row for row in ours[1] if len(row) < 65_535 or row in theirs[1]]:
+        return "Cassandra drops a partition key of over 65,535 bytes when it flushes"
     if " ANN OF " in text and [int(row[1:].split(",")[0]) for row in ours[1]] == generator.nearest:
         return "Cassandra's vector search is approximate"
-    is_refused = all(rows and rows[0].startswith("(False,") for _, rows in (ours, theirs))
+    is_refused = all(rows and rows[0].startswith("(False,") for _, rows, _ in (ours, theirs))
     if is_refused and re.match(r"UPDATE \w+ SET s\d .* IF ", text):
         return "a failed condition on statics shows another row"
     return None
@@ -491,7 +520,7 @@ def main():
     tables = [generator.table(number) for number in range(3)]
     keyspace = f"compare_{options.seed}"
     replication = "{'class': 'SimpleStrategy', 'replication_factor': 1}"
-    schema = [*TYPES, *(table.create() for table in tables), COUNTERS, *generator.vector_table()]
+    schema = [*TYPES, *(table.create() for table in tables), COUNTERS, *generator.vector_table(), *corners.SCHEMA]
     schema += [text for table in tables for text in generator.attachments(table)]
     for session in sessions:
         session.execute(f"DROP KEYSPACE IF EXISTS {keyspace}")
@@ -513,14 +542,21 @@ def main():
         page = generator.random.choice([1, 2, 3, 5000])
         if generator.chance(0.1):
             text, page = (generator.counter(), page) if generator.chance(0.6) else (generator.vector(), 5000)
+        elif generator.chance(0.1):
+            text = generator.random.choice([corners.key_statement, corners.mapper_statement])(generator.random)
         ours, theirs = (answer(session, text, page) for session in sessions)
         if ours != theirs:
             reason = explanation(generator, text, ours, theirs)
-            if not reason and text.startswith("SELECT") and answer(sessions[1], text, 5000) == ours:
+            have_other_rows = not isinstance(ours, str) and ours[:2] != theirs[:2] and text.startswith("SELECT")
+            if not reason and have_other_rows and answer(sessions[1], text, 5000)[:2] == ours[:2]:
                 reason = "Cassandra's answer depends on the page size"
+            scan = have_other_rows and not isinstance(theirs, str) and table.indexes and without_index(text)
+            if not reason and scan and answer(sessions[1], scan, 5000)[:2] == ours[:2]:
+                reason = "Cassandra's index disagrees with its own scan"
             explained[reason] += bool(reason)
             differences += not reason
-            print(f"{number}: {text}   (pages of {page}; {reason or 'NOT EXPLAINED'})\n  ours:   {ours}\n  theirs: {theirs}")
+            shown = f"{number}: {text}   (pages of {page}; {reason or 'NOT EXPLAINED'})\n  ours:   {ours}\n  theirs: {theirs}"
+            print(re.sub("x{100,}", lambda found: f"<{len(found[0])} letters>", shown))
     for session in sessions:
         session.execute(f"DROP KEYSPACE {keyspace}")
     for cluster in clusters:
