@@ -17,30 +17,28 @@ extension CatalogIndex {
     followed = []
     defer { followed = nil }
     try await knowEpisodes()
-    try await withScanSession { session in
-      try await sweepTerms(session)
-      try await sweepTitles(session)
-    }
+    // Shared pages may be old, so titles that have changed lately are read directly, and passed over in the pages.
+    if sharesScans { try await replayChanges(since: oldestSharedPage) }
+    try await sweepTerms()
+    try await sweepTitles()
     try await search.commit()
     shelf.isWhole = true
   }
 
-  /// Shared pages may be older than changes that this node has followed, so those changes are applied again.
-  private func withScanSession(_ body: (AvailableSession) async throws -> Void) async throws {
-    guard sharesScans else { return try await body(store.session) }
-    let oldestPage = world.clock.wallMilliseconds - SharedScans.maxAge.wholeMilliseconds
-    try await body(store.session.sharingScans)
-    try await replayChanges(since: oldestPage)
-  }
+  private var scanSession: AvailableSession { sharesScans ? store.session.sharingScans : store.session }
 
-  private func sweepTitles(_ session: AvailableSession) async throws {
+  /// In milliseconds since 1970.
+  private var oldestSharedPage: Int64 { world.clock.wallMilliseconds - SharedScans.maxAge.wholeMilliseconds }
+
+  private func sweepTitles() async throws {
     var missed = Set(shelf.slots.lazy.filter { $0.card != nil }.map(\.id))
     var publications: [String: String] = [:]
-    try await scan(CatalogStore.allPublications, session) { page in publications.merge(page) { $1 } }
-    try await scan(TitleTable.titles(), session) { titles in
+    try await scan(CatalogStore.allPublications) { page in publications.merge(page) { $1 } }
+    try await scan(TitleTable.titles()) { titles in
       var unsure: [Title] = []
       for var title in titles {
         missed.remove(title.id)
+        if followed?.contains(title.id) == true, sharesScans { continue }
         let publication = publications.removeValue(forKey: title.id)
         title.take(publication: publication)
         let known = shelf[title.id]?.card
@@ -53,13 +51,13 @@ extension CatalogIndex {
     try await reread(missed.sorted())
   }
 
-  private func sweepTerms(_ session: AvailableSession) async throws {
+  private func sweepTerms() async throws {
     var encoded: [String: Int64?] = [:]
-    try await scan(EncodeTable.page(.length), session) { encodes in
+    try await scan(EncodeTable.page(.length)) { encodes in
       for encode in encodes { encoded.updateValue(try encode.durationMilliseconds, forKey: try encode.videoID) }
     }
     var licences: [String: TitleRights] = [:]
-    try await scan(LicenceTable.all, session) { page in licences.merge(page) { $0.continued(by: $1) } }
+    try await scan(LicenceTable.all) { page in licences.merge(page) { $0.continued(by: $1) } }
     let known = shelf.slots.lazy.filter { $0.isEncoded || $0.rights != nil }.map(\.id)
     for id in Set(encoded.keys).union(licences.keys).union(known).subtracting(followed ?? []).sorted() {
       shelf.set(
@@ -74,21 +72,19 @@ extension CatalogIndex {
     guard episodes == .none else { return }
     episodes = .coming
     defer { if episodes == .coming { episodes = .none } }
-    try await withScanSession { session in
-      try await session.scan(TitleTable.allEpisodeIDs, pageRows: 4 * Self.pageRows, spawner: world.spawner) { page in
-        for (episode, series) in page { shelf.link(episode, to: series) }
-        return true
-      }
+    let oldestPage = sharesScans ? oldestSharedPage : nil
+    try await scanSession.scan(TitleTable.allEpisodeIDs, pageRows: 4 * Self.pageRows, spawner: world.spawner) { page in
+      for (episode, series) in page { shelf.link(episode, to: series) }
+      return true
     }
+    if let oldestPage { try await replayChanges(since: oldestPage) }
     episodes = .whole
   }
 
-  private func scan<Page>(
-    _ read: TableRead<Page>, _ session: AvailableSession, take: (Page) async throws -> Void
-  ) async throws {
+  private func scan<Page>(_ read: TableRead<Page>, take: (Page) async throws -> Void) async throws {
     // Until the first one has ended this node finds nothing, and on a busy cluster round trips are what takes long.
     let pageRows = shelf.isWhole ? Self.pageRows : 2 * Self.pageRows
-    try await session.scan(read, pageRows: pageRows, spawner: world.spawner) { page in
+    try await scanSession.scan(read, pageRows: pageRows, spawner: world.spawner) { page in
       let began = world.clock.exactNow
       try await take(page)
       // All nodes sweep at once, and only the first time does anybody wait for it.

@@ -47,6 +47,8 @@ final class CatalogIndex {
   private var digest = CatalogDigest()
   private let sweepSharers: () -> Int
   private let nodeCount: () -> Int
+  /// As it was when the current round began.
+  private lazy var isClusterLarge = nodeCount() > Self.maxUnsharedScans
   private let upheavals: () -> UInt64
   private var knownUpheavals: UInt64 = 0
 
@@ -64,10 +66,11 @@ final class CatalogIndex {
     sweeps = SweepSchedule(now: world.clock.now)
   }
 
-  var sharesScans: Bool { !shelf.isWhole && nodeCount() > Self.maxUnsharedScans }
+  var sharesScans: Bool { !shelf.isWhole && isClusterLarge }
 
   /// One round.
   func update() async throws {
+    if !shelf.isWhole { isClusterLarge = nodeCount() > Self.maxUnsharedScans }
     var isDone = false
     defer { if !isDone || RequestContext.hasLackedQuorum { doubt() } }
     try await keepUp()
@@ -155,7 +158,7 @@ final class CatalogIndex {
     checkedUntil = settled
   }
 
-  /// Applies all changes since a time, in milliseconds since 1970, even those that were applied before.
+  /// Rereads the titles that have changed since a time, in milliseconds since 1970.
   func replayChanges(since: Int64) async throws {
     let from = (since - Self.lateness) / Self.firstGrid * Self.firstGrid
     let until = ((world.clock.wallMilliseconds + Self.overlap) / Self.firstGrid + 1) * Self.firstGrid
@@ -181,6 +184,10 @@ final class CatalogIndex {
     let known = shelf[change.videoID]?.card
     if change.videoID == TitleChange.all {
       doubt()
+    } else if sharesScans {
+      // A replayed change may have been undone since.
+      stale.insert(change.videoID)
+      followed?.insert(change.videoID)
     } else if let title = change.title, known.map({ $0.digest == title.hashValue }) ?? true {
       set(title, as: title.id)
     } else {
