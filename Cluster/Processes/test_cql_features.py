@@ -9,6 +9,7 @@ import pytest
 from bulk_data import write_rows
 from cassandra import ConsistencyLevel, InvalidRequest, Unauthorized, Unavailable
 from cassandra.auth import PlainTextAuthProvider
+from cassandra.protocol import SyntaxException
 from cassandra.query import SimpleStatement
 from cluster import Cluster, address, cqlsh, wait_until
 from harness import running_cluster
@@ -89,6 +90,23 @@ def test_views_page_through_keys_that_no_table_could_have(directory):
             found = opened.execute(SimpleStatement(f"SELECT c, name FROM t.{view}", fetch_size=1))
             assert sorted(map(tuple, found)) == list(enumerate(names)), view
         assert len(list(opened.execute("SELECT DISTINCT name FROM t.first"))) == len(set(names))
+
+
+def test_patterns_and_class_names_have_limits(directory):
+    sasi = "org.apache.cassandra.index.sasi"
+    with running_cluster(directory), session() as opened:
+        opened.execute(KEYSPACE % 1)
+        opened.execute("CREATE TABLE t.a (k int PRIMARY KEY, v text)")
+        created = opened.execute(
+            f"CREATE CUSTOM INDEX ON t.a (v) USING '{sasi}.SASIIndex'"
+            f" WITH OPTIONS = {{'analyzer_class': '{sasi}.analyzer.DelimiterAnalyzer', 'is_literal': 'true'}}"
+        )
+        assert created.response_future.warnings == ["These index options have no effect: is_literal"]
+        with pytest.raises(InvalidRequest, match="at most 16 terms"):
+            opened.execute("SELECT k FROM t.a WHERE v LIKE %s", [",".join(map(str, range(17)))])
+        nested = f"{'tuple<' * 55}'{'TupleType(' * 32}UTF8Type{')' * 32}'{'>' * 55}"
+        with pytest.raises(SyntaxException, match="nested more than"):
+            opened.execute(f"CREATE TABLE t.b (k int PRIMARY KEY, v {nested})")
 
 
 def test_the_driver_and_cqlsh_round_trip_types_and_counters(directory):

@@ -117,6 +117,18 @@ extension Parser {
     defer { leave() }
     if current.kind == .string {
       defer { position += 1 }
+      // The levels within a class name count towards the statement's limit.
+      var levels = 0
+      defer { leave(levels) }
+      for byte in text[current.start..<current.end] {
+        if byte == UInt8(ascii: "(") {
+          try enter()
+          levels += 1
+        } else if byte == UInt8(ascii: ")"), levels > 0 {
+          leave()
+          levels -= 1
+        }
+      }
       return TypeClassName.type(unquoted(current)) ?? .custom(unquoted(current))
     }
     guard current.kind == .identifier || current.kind == .quotedIdentifier else { throw noViableAlternative() }

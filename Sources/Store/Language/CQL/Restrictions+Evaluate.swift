@@ -320,6 +320,10 @@ extension BoundRestrictions {
         let value = analyzer?(given) ?? given
         test =
           comparison == .like ? .like(try bound.pattern(value).split(by: analyzer)) : .comparison(comparison, value)
+        // Each is compared with every term of every candidate row.
+        if case .like(let patterns) = test, patterns.count > 16 {
+          throw .invalid("A LIKE pattern can have at most 16 terms between delimiters (got \(patterns.count))")
+        }
       case .membership(let choice): test = .membership(try values(of: choice, bound.column, context))
       case .entry(let key, let value):
         let wanted = try filterValue(value, bound.column, context)

@@ -183,7 +183,8 @@ extension SchemaPlan {
     let analyzers = ["NoOpAnalyzer", "NonTokenizingAnalyzer", "DelimiterAnalyzer"]
     if let name = options["analyzer_class"], !analyzers.contains(where: index.hasAnalyzer) {
       throw .configuration(
-        "The SASI analyzer \(name) is not supported. Use one of \(analyzers.joined(separator: ", "))")
+        "The SASI analyzer \(name) is not supported. Use \(classPrefix)sasi.analyzer.NAME, where NAME is one of "
+          + analyzers.joined(separator: ", "))
     }
     if index.splitsText, column.type != .text, column.type != .ascii {
       throw .configuration("DelimiterAnalyzer does not support type \(column.type)")
