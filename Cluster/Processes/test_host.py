@@ -171,6 +171,11 @@ def test_a_machine_is_checked_replaced_and_removed_as_one(directory):
         wait_until(lambda: are_well(6)() and is_safe("m2"), 90, "the machine is rebuilt")
         assert moves() == 1 and has_all_rows()
 
+        fourth.up("--replace", "m9")
+        status = [MARQUEE, "host", "status", "--config", fourth.file]
+        wait_until(
+            lambda: b"--replace m9 matches no" in subprocess.run(status, capture_output=True).stdout, 60, "it says why")
+        fourth.run("down")
         fourth.up()
         wait_until(are_well(8), 90, "the fourth machine has joined")
         assert moves() == 2

@@ -309,6 +309,9 @@ public final class Node {
   private func noteRefusal(_ outcome: SchemaOutcome) {
     var trouble: String?
     if case .conflict(let conflict) = outcome, conflict.reason != .membersMove { trouble = Self.refusal(outcome) }
+    if outcome == .conflict(SchemaConflict(.memberMissing)), let name = configuration.replacedNode {
+      trouble = "--replace \(name) matches no node or rack of the cluster. Use a name from marquee status"
+    }
     if let trouble, trouble != lastRefusal { log.error("this node cannot join", ["why": trouble]) }
     lastRefusal = trouble
   }

@@ -146,17 +146,21 @@ struct HostCommands {
     }
   }
 
+  private func isSupervised() throws -> Bool {
+    guard Files.exists(lockFile) else { return false }
+    guard let lock = try FileLock(free: lockFile) else { return true }
+    lock.release()
+    return false
+  }
+
   func down() throws -> CommandResult {
     try RealLoop.run { world in
       let pid = (try? Files.text(watchFile))?.split(separator: "\n").first.flatMap { pid_t($0) }
-      if let lock = Files.exists(lockFile) ? try FileLock(free: lockFile) : nil {
-        lock.release()
-      } else if let pid, pid > 1, Files.exists(lockFile) {
-        kill(pid, SIGTERM)
-      }
+      if try isSupervised(), let pid, pid > 1 { kill(pid, SIGTERM) }
       let deadline = world.clock.now + Self.stopDeadline + .seconds(nodes.first?.configuration.proxy.drainSeconds ?? 0)
       for node in nodes { node.process.terminate() }
       for node in nodes { try await node.process.waitForEnd(world, until: deadline) }
+      while try isSupervised(), world.clock.now < deadline { try await world.spawner.sleep(Self.pollInterval) }
       let addresses = nodes.map(\.address)
       return CommandResult(.object(["stopped": .strings(addresses)]), "stopped: \(addresses.joined(separator: ", "))")
     }

@@ -119,8 +119,9 @@ struct ServedNode {
     var answersCQL = false
     var answersHTTP = false
     var seedTroubles: [String] = []
+    var joinTrouble: String?
 
-    var isHealthy: Bool { answersCQL && answersHTTP }
+    var isHealthy: Bool { answersCQL && answersHTTP && joinTrouble == nil }
 
     var text: String {
       var words = [number.map { "node \($0)" }, address, state.rawValue, pid.map { "pid \($0)" }, reason].compactMap(
@@ -129,7 +130,8 @@ struct ServedNode {
         words.append("CQL \(answersCQL ? "answers" : "does not answer")")
         words.append("HTTP \(answersHTTP ? "answers" : "does not answer")")
       }
-      return words.joined(separator: "  ") + seedTroubles.map { "\n  seed \($0)" }.joined()
+      let refusal = joinTrouble.map { "\n  it cannot join: \($0)" } ?? ""
+      return words.joined(separator: "  ") + refusal + seedTroubles.map { "\n  seed \($0)" }.joined()
     }
 
     var json: JSON {
@@ -137,6 +139,7 @@ struct ServedNode {
         "node": number.map(JSON.count), "address": .string(address), "state": .string(state.rawValue),
         "pid": pid.map { .integer(Int64($0)) } ?? JSON.null, "reason": .optional(reason),
         "answers_cql": .bool(answersCQL), "answers_http": .bool(answersHTTP), "seed_troubles": .strings(seedTroubles),
+        "join_trouble": joinTrouble.map(JSON.string),
       ])
     }
   }
@@ -148,7 +151,9 @@ struct ServedNode {
     guard status.state == .running else { return status }
     status.answersCQL = await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
     status.answersHTTP = await probe.answersHTTP(configuration.apiConnection)
-    status.seedTroubles = await probe.ring(configuration.adminConnection)?.seedTroubles ?? []
+    let report = await probe.ring(configuration.adminConnection)
+    status.seedTroubles = report?.seedTroubles ?? []
+    status.joinTrouble = report?.joinTrouble
     return status
   }
 }
