@@ -1,4 +1,5 @@
 """A cluster grows, shrinks and gets lost disks replaced while clients write and nodes die: every acknowledged row is there."""
+import re
 import shutil
 import threading
 from contextlib import contextmanager
@@ -97,3 +98,25 @@ def test_a_node_leaves_and_lost_disks_are_replaced_under_load(directory):
         # Nobody else was away: what the leaving node still took from clients is on each of them, too.
         for node in (1, 2, 3):
             check_rows(report["rows"], "ONE", node)
+
+
+@pytest.mark.slow
+def test_a_join_keeps_its_progress_while_a_dead_node_is_replaced(directory):
+    with harness.running_cluster(directory, 5, harness.NO_AUTO_REPAIR) as cluster:
+        cluster.marquee("schema", "apply", "--secret-file", cluster.directory / "token-secret")
+        with steady_load("a node joined and another was replaced") as report:
+            growth = threading.Thread(target=grow, args=(cluster, 6))
+            growth.start()
+            try:
+                wait_until(lambda: count(cluster, "UJ"), 60, "a node that joins")
+                wait_until(lambda: "streaming data to this node" in cluster.log_tail(6), 60, "it streams")
+                cluster.kill(4)
+                shutil.rmtree(cluster.directory / "node-4" / "data")
+                cluster.replace(4)
+            finally:
+                growth.join()
+            wait_until(lambda: count(cluster, "UN") == 6, 120, "both have their shares")
+        kept = re.findall(r"kept=(\d+)", cluster.log_tail(6, 1_000))
+        expect(len(kept) == 2 and int(kept[1]) > 0, f"ranges that each pass of the join has kept: {kept}")
+        for node in (4, 6):
+            check_rows(report["rows"], "QUORUM", node)

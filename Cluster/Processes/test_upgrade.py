@@ -22,6 +22,11 @@ from titles import ffmpeg
 
 ROWS, RATE = 45_000, 1_000
 NODES = 3
+# The last release leaves this row out of the view.
+VIEW = """CREATE TABLE marquee.names (k int PRIMARY KEY, name text);
+CREATE MATERIALIZED VIEW marquee.by_name AS SELECT * FROM marquee.names
+WHERE k IS NOT NULL AND name IS NOT NULL PRIMARY KEY (name, k);
+INSERT INTO marquee.names (k, name) VALUES (4711, '');"""
 
 
 def play(token, stopped, done):
@@ -77,6 +82,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
             wait_until(lambda: request("GET", f"http://{address(node)}:10000/health")[0] == 200, 30, f"node {node} is healthy")
 
         operate("schema", "apply")
+        cqlsh(1, "-e", VIEW)
         data_formats.make_clip(directory / "film.mp4")
         operate("encode", directory / "film.mp4", "--video-id", "film", "--preset", "veryfast")
         token = sign_up(1, "ada@example.org")[1]["access_token"]
@@ -100,6 +106,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
         plays = playing.result()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
+        wait_until(lambda: "4711" in cqlsh(2, "-e", "SELECT k FROM marquee.by_name"), 60, "the view gains its row")
         upgraded = time.time()
         wait_until(lambda: backups.restorable() > upgraded, 180, "continuous backup goes on")
         for check in ("verify", "test"):
