@@ -67,7 +67,7 @@ def simulate(nodes: int, start_seconds: int = 2) -> Run:
                 "operations": partitions[0]["operations"] / seconds,
                 "rows": max(partition["rows"] for partition in partitions) / seconds,
             },
-            sum(phase["range_reads"].values()) / nodes,
+            sum(table["reads"] for table in phase["range_reads"]) / nodes,
             phase["coordinated_requests"],
         )
     return run

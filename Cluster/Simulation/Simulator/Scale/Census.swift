@@ -66,7 +66,7 @@ final class Census {
       "all_nodes": summary { $0.reduce(0, +) },
       "busiest_partitions": .array(busiestPartitions),
       "coordinated_requests": .array(requests.map { .integer($0) }),
-      "range_reads": .object(scans.map { JSON.Member($0.table, .integer($0.reads)) }),
+      "range_reads": .array(scans.map { .object(["table": .string($0.table), "reads": .integer($0.reads)]) }),
     ])
   }
 
