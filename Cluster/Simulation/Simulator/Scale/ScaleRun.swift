@@ -8,6 +8,7 @@ import World
 public final class ScaleRun {
   /// A simulated node's address ends in its number.
   public static let maxNodes = 250
+  private static let maxStartSeconds = 120
   private static let idleSeconds = 20.0
   /// Every node loads the catalogue, and one sweeps it again. The run is idle after so long without a sweep.
   private static let quietSeconds = 35.0
@@ -75,7 +76,9 @@ public final class ScaleRun {
         }
       }
     }
-    return cluster.run(seconds: 120, until: { cluster.isWhole })
+    // `isWhole` looks at every pair of nodes, which is too slow to do after each event.
+    for _ in 0..<Self.maxStartSeconds where !cluster.isWhole { cluster.run(seconds: 1) }
+    return cluster.isWhole
   }
 
   private func awaitSweeps() {
