@@ -35,12 +35,16 @@ extension Node {
       store.remover.deleteStrays([])
       return false
     }
+    var foreign: [String: [TokenRange]] = [:]
+    for table in snapshot.schema.tables where foreign[table.keyspace] == nil {
+      guard let map = metadata.replicaMap(keyspace: table.keyspace),
+        let local = map.members.firstIndex(where: { $0.hostID == snapshot.localHostID })
+      else { continue }
+      foreign[table.keyspace] = map.foreignRanges(of: local)
+    }
     store.remover.deleteStrays(
-      snapshot.schema.tables.flatMap { table -> [StrayRange] in
-        guard let map = metadata.replicaMap(keyspace: table.keyspace),
-          let local = map.members.firstIndex(where: { $0.hostID == snapshot.localHostID })
-        else { return [] }
-        return map.foreignRanges(of: local).map { StrayRange(incarnation: table.incarnation, range: $0) }
+      snapshot.schema.tables.flatMap { table in
+        foreign[table.keyspace, default: []].map { StrayRange(incarnation: table.incarnation, range: $0) }
       })
     return true
   }

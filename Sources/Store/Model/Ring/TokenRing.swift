@@ -117,8 +117,18 @@ public final class ReplicaMap: Sendable {
     return ranges { handover.isFetched($0, by: member) && replicas[$0].contains(member) == isHeld }
   }
 
-  /// The ranges of which a member has no copy.
-  public func foreignRanges(of member: Int) -> [TokenRange] { ranges { !replicas[$0].contains(member) } }
+  /// The ranges of which a member has no copy. Neighbours are merged, so their number does not grow with the ring.
+  public func foreignRanges(of member: Int) -> [TokenRange] {
+    var merged: [TokenRange] = []
+    for range in ranges(where: { !replicas[$0].contains(member) }) {
+      if let before = merged.last, before.last + 1 == range.first {
+        merged[merged.count - 1].last = range.last
+      } else {
+        merged.append(range)
+      }
+    }
+    return merged
+  }
 
   /// The ranges that a member is written to: as a replica beside others that are not lost, as the only one, and as one
   /// that is none yet.

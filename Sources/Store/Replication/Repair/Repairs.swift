@@ -221,7 +221,7 @@ public final class Repairs {
     guard oldestRepairSeconds ?? .max <= dueBefore else { return }
     let items = context.tables.flatMap { table in
       let marks = context.store.marks(of: table.incarnation)
-      let led = context.parts(of: table).filter { $0.replicas.first == context.localHostID }
+      let led = ownParts(of: table).filter { $0.replicas.first == context.localHostID }
       return led.flatMap { part in
         Self.ranges(of: marks.pieces(within: part.range)) { repairedSeconds($0, marks) <= dueBefore }
       }.map { RepairJob.Item(table: table.id, range: $0) }

@@ -38,6 +38,20 @@ import Testing
     }
   }
 
+  @Test func foreignRangesAreExactAndDoNotGrowWithTheRing() {
+    let members = (1...100).map { member($0) }
+    let map = TokenRing(members: members).replicaMap(.simple(3))
+    let edges = members.flatMap(\.tokens).flatMap { [$0, $0 &+ 1] } + [Int64.min, Int64.max]
+    for local in Set(map.replicas(of: .min) + [0, 1]) {
+      let foreign = map.foreignRanges(of: local)
+      #expect(foreign.count <= 17)
+      let wrong = edges.filter { token in
+        foreign.contains { $0.contains(token) } == map.replicas(of: token).contains(local)
+      }
+      #expect(wrong.isEmpty)
+    }
+  }
+
   @Test func aTokenBelongsToTheFirstRingTokenThatIsNotLess() {
     var a = member(1)
     a.tokens = [-100, 50]
