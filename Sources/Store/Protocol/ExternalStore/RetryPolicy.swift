@@ -56,6 +56,8 @@ struct RetryPolicy {
     case .overloaded where kind.isIdempotent:
       return Decision(triesAnotherNode: true, failure: .request(.overloaded(error.message)))
     case .overloaded, .serverError: return unanswered
+    // With Paxos v1, a serial read also ends like this after it has lost to others for a second.
+    case .readTimeout where kind == .read && consistency.isSerial: return unanswered
     // The replicas are at fault, and another coordinator would wait for the same ones.
     case .readTimeout, .readFailure, .writeTimeout, .writeFailure, .cdcWriteFailure, .casWriteUnknown, .truncateError:
       return final(timeout)

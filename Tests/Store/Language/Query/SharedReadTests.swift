@@ -17,6 +17,7 @@ private final class CountingStore: StatementRunner {
   let timers: any Timers
   var value: Int64 = 0
   var reads = 0
+  var delay = Duration.milliseconds(3)
   var failure: QueryFailure?
 
   init(timers: any Timers) { self.timers = timers }
@@ -28,7 +29,7 @@ private final class CountingStore: StatementRunner {
     reads += 1
     let column = ResultColumn(keyspace: "k", table: "t", name: "v", type: .bigint)
     let rows = Result { () throws(QueryFailure) in try Rows(columns: [column], rows: [[.int(value)], [.null]]) }
-    _ = timers.schedule(after: .milliseconds(3)) { [failure] in completion(failure.map { .failure($0) } ?? rows) }
+    _ = timers.schedule(after: delay) { [failure] in completion(failure.map { .failure($0) } ?? rows) }
   }
 }
 
@@ -122,6 +123,22 @@ private final class SharingBed {
     bed.pass(milliseconds: 200)
     #expect(answers == 1_500)
     #expect(bed.store.reads <= 155)
+  }
+
+  @Test func aSlowSerialReadOfAnExternalStoreGetsNoRival() throws {
+    let bed = try SharingBed(3, external: [1, 2, 3])
+    bed.store.delay = .seconds(1)
+    var answers = 0
+    for node in bed.nodes {
+      node.session.sharing(maxAge: .zero).execute("SELECT v FROM k.t", options: SessionOptions(consistency: .serial)) {
+        if case .success = $0 { answers += 1 }
+      }
+    }
+    bed.pass(milliseconds: 100)
+    let readsOfRoot = bed.store.reads
+    bed.pass(milliseconds: 1_000)
+    #expect(answers == 3)
+    #expect(bed.store.reads == readsOfRoot)
   }
 
   @Test func aPollDoesNotGoBackBehindAFreshRead() throws {

@@ -114,6 +114,14 @@ extension Result<Rows, QueryFailure>? {
     #expect(failure.externalCause == failure.message)
   }
 
+  @Test(arguments: [Consistency.localQuorum, .serial])
+  func onlyASerialReadIsRetriedAfterTheStoresTimeout(level: Consistency) {
+    store.connect()
+    store.members[0].behaviour = .fails(
+      ErrorMessage(.readTimeout, "", details: .readTimeout(consistency: 8, received: 0, required: 2, hasData: false)))
+    #expect(store.run(select, SessionOptions(consistency: level)).isSuccess == (level == .serial))
+  }
+
   @Test func serialReadsShareOnlyALaterRound() {
     store.connect()
     #expect(store.run(select).isSuccess)

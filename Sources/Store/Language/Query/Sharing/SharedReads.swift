@@ -19,7 +19,6 @@ import World
 public final class SharedReads: StatementRunner {
   /// Between two fetches of one statement by one node. Callers that come meanwhile share the next.
   private static let pause = Duration.milliseconds(10)
-  private static let patience = Duration.milliseconds(400)
   /// Polls can afford a deep tree, which spreads them best. A request that a viewer waits for cannot.
   private static let pollFanOut = 2
   private static let requestFanOut = 16
@@ -98,8 +97,9 @@ public final class SharedReads: StatementRunner {
         completion(result.map { keep(Reading(rows: SharedRows($0), beganAt: began), in: entry).rows.rows })
       }
     }
-    let halfOfTimeLeft = options.deadline.map { ($0 - clock.now) / 2 } ?? Self.patience
-    let timer = timers.schedule(after: max(.zero, min(Self.patience, halfOfTimeLeft)), readAlone)
+    let patience = entry.statement.patience
+    let halfOfTimeLeft = options.deadline.map { ($0 - clock.now) / 2 } ?? patience
+    let timer = timers.schedule(after: max(.zero, min(patience, halfOfTimeLeft)), readAlone)
     wait(for: entry, isPoll: maxAge > .zero, notBefore: notBefore) { [timers] reading in
       guard isWaiting else { return }
       timers.cancel(timer)
@@ -188,7 +188,7 @@ public final class SharedReads: StatementRunner {
     let request = SharedReadRequest(
       key: entry.key, isPoll: isPoll, rank: position.rank, maxAgeMicroseconds: Int(sent.microseconds(since: notBefore)),
       knownDigest: known?.digest ?? 0)
-    call.ask(request, of: parent, within: Self.patience) { [self] result in
+    call.ask(request, of: parent, within: entry.statement.patience) { [self] result in
       if case .failure(.unreachable) = result { avoided[parent] = clock.now + .seconds(2) }
       guard let response = try? result.get(),
         let rows = response.rows.isEmpty ? known : try? SharedRows(bytes: response.rows)

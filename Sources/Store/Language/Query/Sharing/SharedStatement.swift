@@ -15,6 +15,10 @@ struct SharedStatement: Equatable {
   /// Nodes differ in this while a cluster moves to an external store.
   var isStoreExternal: Bool
 
+  /// How long a node waits before it reads the store itself. With Cassandra's Paxos v1, a second serial read would
+  /// abort the one that is slow.
+  var patience: Duration { isStoreExternal && consistency.isSerial ? .seconds(2) : .milliseconds(400) }
+
   /// Nil if the statement cannot be shared.
   var key: [UInt8]? {
     guard text.hasPrefix("SELECT "), values.count <= Self.maxValues else { return nil }
