@@ -175,6 +175,10 @@ def recovers_from_mistakes(cluster, installation, store):
             execute(f"GRANT SELECT, MODIFY, CREATE, ALTER ON KEYSPACE {keyspace} TO marquee")
         wait_until(lambda: sign_in()[0] == 403 and doctor(cluster).returncode == 0, 300, "the tables are created")
         assert "Cassandra 5." in doctor(cluster).stdout
+        tables = execute("SELECT speculative_retry FROM system_schema.tables WHERE keyspace_name = 'marquee'")
+        assert {table.speculative_retry for table in tables} == {"MIN(99p,10ms)"}
+        execute("GRANT SELECT ON system_views.settings TO marquee")
+        wait_until(lambda: "paxos_variant" in doctor(cluster).stdout, 60, "the doctor shows the Paxos variant")
         # The creator of a table is granted all permissions on it.
         for name in [row.table_name for row in execute(TABLES)]:
             execute(f"REVOKE SELECT ON TABLE marquee_strong.{name} FROM marquee")

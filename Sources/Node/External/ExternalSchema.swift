@@ -1,5 +1,5 @@
-// The services' tables in an external store: what is missing there, and adding it. Table options stay as that cluster's
-// operators have set them.
+// The services' tables in an external store: what is missing there, and adding it. The options of existing tables stay
+// as that cluster's operators have set them.
 
 import ExternalStore
 import Query
@@ -11,6 +11,8 @@ struct ExternalSchema {
   typealias Replications = [String: [String: String]]
 
   private static let maxFactor = 3
+  /// How long a coordinator waits for a paused replica. The default, 99p, stays high for minutes after an overload.
+  private static let speculativeRetry = "speculative_retry = 'MIN(99p,10ms)'"
 
   let session: Session
   let cluster: ExternalCluster
@@ -52,12 +54,27 @@ struct ExternalSchema {
     guard upgrade.obstacles.isEmpty else { return upgrade }
     // Otherwise a slow node falls ever further behind, and refuses statements about tables that the others have.
     for statement in upgrade.statements {
-      _ = try await session.execute(statement, options: options)
+      try await run(statement)
       guard await cluster.awaitSchemaAgreement() else {
         throw .configuration("the external store's nodes disagree about the schema; see nodetool describecluster")
       }
     }
     return upgrade
+  }
+
+  /// The strong keyspace keeps the default `speculative_retry`, since its reads may cross datacenters.
+  private func run(_ statement: String) async throws(QueryFailure) {
+    if statement.hasPrefix("CREATE TABLE IF NOT EXISTS \(ServiceTable.mainKeyspace).") {
+      let keyword = statement.split(whereSeparator: \.isWhitespace).contains("WITH") ? "AND" : "WITH"
+      do throws(QueryFailure) {
+        _ = try await session.execute("\(statement) \(keyword) \(Self.speculativeRetry)", options: options)
+        return
+      } catch {
+        // Not every server knows MIN.
+        guard case .configuration = error else { throw error }
+      }
+    }
+    _ = try await session.execute(statement, options: options)
   }
 
   /// For a keyspace that is missing: the other one's, or else up to three replicas in the local datacenter.
