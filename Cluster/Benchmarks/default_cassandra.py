@@ -2,7 +2,7 @@
 
 premiere     200 viewers start one title together, and then 200 start different titles
 pause        home pages, before and while one Cassandra node is paused
-tombstones   encode tasks go through the scheduler and the workers; each fails at once, since its upload is no video
+tombstones   encode tasks go through the scheduler and the workers; each fails at once, since its source is no video
 """
 
 import argparse
@@ -25,12 +25,15 @@ from viewers import Viewer
 PARTS = ["premiere", "pause", "tombstones"]
 NODES = (1, 2, 3)
 AUDIENCE = 200
-WARM_UP_ROUNDS = 4
-ROUNDS = 5
+ROUNDS = 10
 HOME_RATE = 50
 TASKS = 5_000
-TASKS_AT_ONCE = 100
-CONFIGURATION = f"store: {{external: {{contact_points: [{STORE}]}}}}\nencoding: {{workers: 8}}\n"
+TASKS_AT_ONCE = 25
+
+
+def configuration(masters: Path) -> str:
+    store = f"store: {{external: {{contact_points: [{STORE}]}}}}\n"
+    return store + f"encoding: {{workers: 16, source_folders: [{masters}]}}\n"
 
 
 def start(people: list[Viewer], ids: list[str], rate: int | None = None) -> Load:
@@ -40,12 +43,13 @@ def start(people: list[Viewer], ids: list[str], rate: int | None = None) -> Load
 
 
 def premiere(people: list[Viewer], ids: list[str]) -> list[Bar]:
-    for _ in range(WARM_UP_ROUNDS):
-        start(people[:1_000], ids, rate=40)
+    print("warming up", flush=True)
+    start(people[:1_000], ids, rate=40)
     http_load.CONNECTIONS = AUDIENCE
     ratios = []
     failures = 0
-    for first in range(0, 2 * ROUNDS * AUDIENCE, 2 * AUDIENCE):
+    for number in range(ROUNDS):
+        first = 2 * AUDIENCE * number % len(people)
         same = start(people[first : first + AUDIENCE], ids[:1])
         different = start(people[first + AUDIENCE : first + 2 * AUDIENCE], ids)
         for name, load in (("one title", same), ("different titles", different)):
@@ -81,14 +85,14 @@ def pause(people: list[Viewer], store: Cassandra) -> list[Bar]:
     return [Bar("failed home pages", len(during.failed), 0), Bar("p99, paused", during.p99_ms() / before.p99_ms(), 5)]
 
 
-def tombstones(cluster: Cluster, store: Cassandra) -> list[Bar]:
+def tombstones(cluster: Cluster, store: Cassandra, masters: Path) -> list[Bar]:
+    source = masters / "film.mp4"
+    source.write_text("no video")
     token = cluster.token(str(uuid.uuid4()), "content")
 
     def submit(number: int) -> None:
         api = f"http://{address(NODES[number % 3])}:8080/api/v1"
-        upload = str(uuid.uuid4())
-        request("PUT", f"{api}/uploads/{upload}", b"no video", token, seconds=60)
-        body = {"video_id": f"clip-{number}", "upload_id": upload}
+        body = {"video_id": f"clip-{number}", "source_path": str(source)}
         status, _, answer = request("POST", f"{api}/encodes", body, token, seconds=60)
         expect(status < 300, f"an encode was refused: {answer!r}")
 
@@ -109,10 +113,13 @@ def tombstones(cluster: Cluster, store: Cassandra) -> list[Bar]:
 def measure(arguments: argparse.Namespace, directory: Path) -> list[Bar]:
     settings = directory / "defaults.yaml"
     settings.write_text("paxos_variant: v1\npaxos_state_purging: legacy\n")
-    cluster = Cluster(directory / "cluster", len(NODES), CONFIGURATION)
+    masters = directory / "masters"
+    masters.mkdir()
+    cluster = Cluster(directory / "cluster", len(NODES), configuration(masters))
     external_store.ENCODED = AUDIENCE
     bars = []
-    with cassandra(directory, PEER_YAML=str(settings)) as store:
+    # Java's second compiler would compete with the requests for the whole run.
+    with cassandra(directory, PEER_YAML=str(settings), JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1") as store:
         store.run("up", len(NODES))
         try:
             cluster.up()
@@ -120,7 +127,7 @@ def measure(arguments: argparse.Namespace, directory: Path) -> list[Bar]:
             doctor = cluster.run("doctor", "--node", address(1), "--secret-file", cluster.directory / "token-secret")
             expect("paxos_variant v1" in doctor.stdout, f"the doctor does not show Paxos v1: {doctor.stdout}")
             if "tombstones" in arguments.only:
-                bars += tombstones(cluster, store)
+                bars += tombstones(cluster, store, masters)
             if "premiere" in arguments.only:
                 bars += premiere(people, ids)
             if "pause" in arguments.only:
