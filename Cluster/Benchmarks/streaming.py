@@ -116,7 +116,8 @@ class Audience:
 
 def publish_titles() -> list[str]:
     titles = [f"film-{number}" for number in range(TITLES)]
-    hosts = {node["host_id"] for node in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"]}
+    # An encode has three copies in a datacenter.
+    hosts = {node["host_id"] for node in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"][:3]}
     statement = (
         "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
         " VALUES (?, 'm.mpd', 'm.m3u8', ?, ?)"

@@ -6,7 +6,10 @@ import World
 /// Loop-bound.
 public final class Audience {
   private static let heartbeatSeconds = 20
-  private static let otherTitles = 200
+  /// A prime above any number of nodes. With a common factor, each node's viewers would ask for the same few titles.
+  private static let otherTitles = 251
+  /// As an encode has in one datacenter.
+  private static let mediaCopies = 3
   private static let insertsAtOnce = 64
 
   private struct Viewer {
@@ -37,7 +40,8 @@ public final class Audience {
 
   /// Creates the services' tables, the titles and the accounts.
   public func prepare() async {
-    guard await client.makeServices(accounts: 0), await client.makeTitles((0...Self.otherTitles).map { "film-\($0)" })
+    let titles = (0...Self.otherTitles).map { "film-\($0)" }
+    guard await client.makeServices(accounts: 0), await client.makeTitles(titles, copies: Self.mediaCopies)
     else { return runner.fail("the tables and titles cannot be created") }
     let rows = viewers.flatMap { $0.account.inserts }
     let shares = (0..<Self.insertsAtOnce).map { first -> () async -> Bool in

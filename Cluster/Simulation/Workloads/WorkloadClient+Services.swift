@@ -43,10 +43,10 @@ extension WorkloadClient {
     return await insert((0...accounts).map(Account.init).flatMap(\.inserts))
   }
 
-  /// Publishes titles that every node holds.
-  func makeTitles(_ videos: [String]) async -> Bool {
+  /// Publishes titles that the first `copies` nodes hold.
+  func makeTitles(_ videos: [String], copies: Int = .max) async -> Bool {
     var holders: [String] = []
-    for node in runner.options.nodes.indices {
+    for node in runner.options.nodes.indices.prefix(copies) {
       let request = Request.query(
         "SELECT host_id FROM system.local", QueryParameters(consistency: Consistency.one.rawValue))
       guard case .answered(.rows(let page)) = await ask(request, node: node),
