@@ -97,7 +97,9 @@ final class SchemaUpgrader: SchemaKeeper {
     let upgrade = try plan()
     guard upgrade.obstacles.isEmpty else { return upgrade }
     try await renameFormat1Tables()
-    for statement in upgrade.statements { _ = try await node.session.execute(statement) }
+    // In a large cluster, creating all tables takes longer than a request may wait.
+    let options = SessionOptions(context: nil)
+    for statement in upgrade.statements { _ = try await node.session.execute(statement, options: options) }
     return upgrade
   }
 
