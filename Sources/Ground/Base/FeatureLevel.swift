@@ -11,7 +11,7 @@ public struct FeatureLevel: Comparable, Hashable, Sendable, CustomStringConverti
   public static let initial = FeatureLevel(2)
   /// The schema stores its level, tables can be renamed, and every node writes the list of sign-outs.
   public static let three = FeatureLevel(3)
-  /// Backups have histories, and all nodes share their work. No release has had it, so new formats may still join it.
+  /// Backups have histories, and all nodes share their work.
   public static let four = FeatureLevel(4)
   /// The newest level that this release supports. A data directory at level N has format N.
   public static let newest = four
