@@ -143,7 +143,7 @@ final class Assembly {
   private lazy var accountStore: AccountStore = {
     let signOuts = SignOutList(
       session: session(of: "accounts"), clock: world.clock, isAlone: { [host] in host.isAlone },
-      isReliable: { [host] in host.isInStep(from: .three) })
+      isReliable: { [host] in host.isInStep(for: .signOutList) })
     return AccountStore(session: accountSession, signOuts: signOuts, world: world)
   }()
 
@@ -154,8 +154,10 @@ final class Assembly {
   private lazy var streams: Streams = {
     let leases = StreamLeases(
       session: accountSession, secrets: host.secrets, clock: world.clock,
-      isReliable: { [host] in host.isInStep(from: .three) })
-    let watched = WatchedStreams(watchers: accountStore.watchers, world: world) { [host] in host.isInStep(from: .four) }
+      isReliable: { [host] in host.isInStep(for: .streamLeases) })
+    let watched = WatchedStreams(watchers: accountStore.watchers, world: world) { [host] in
+      host.isInStep(for: .watchedStreams)
+    }
     return Streams(
       store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing,
       takeDowns: takeDowns,
@@ -182,7 +184,7 @@ final class Assembly {
     let catalog = CatalogService(
       session: session, shelf: shelf, world: world, featureLevel: { [host] in host.featureLevel },
       upheavals: { [host] in host.upheavals },
-      sweepSharers: { [host] in host.isInStep(from: .four) ? host.members.count : 1 },
+      sweepSharers: { [host] in host.isInStep(for: .sharedReads) ? host.members.count : 1 },
       nodeCount: { [host] in host.members.count })
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
       catalog?.touched(String(decoding: key, as: UTF8.self))
@@ -195,7 +197,7 @@ final class Assembly {
 
   private lazy var takeDowns = TakeDowns(
     session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
-    isVersioned: { [host] in host.isInStep(from: .four) })
+    isVersioned: { [host] in host.isInStep(for: .versionedTakeDowns) })
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),

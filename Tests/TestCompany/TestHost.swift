@@ -59,7 +59,7 @@ public final class TestHost: ServiceHost {
   }
   public func liveAddress(of hostID: UUID) -> String? { hostID == self.hostID ? "a:1" : nil }
   public func mediaOrigin(at address: String) -> String? { nil }
-  public func isInStep(from level: FeatureLevel) -> Bool { true }
+  public func isInStep(for feature: FeatureGate) -> Bool { true }
   public func owns(_ partitionKey: [UInt8]) -> Bool { true }
   public func watch(_ tables: [ServiceTable], except service: String, tell: @escaping ([UInt8]) -> Void) {}
 }

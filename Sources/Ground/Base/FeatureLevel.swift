@@ -9,12 +9,8 @@ public struct FeatureLevel: Comparable, Hashable, Sendable, CustomStringConverti
 
   /// The level of a schema that names none: that of data formats 1 and 2.
   public static let initial = FeatureLevel(2)
-  /// The schema stores its level, tables can be renamed, and every node writes the list of sign-outs.
-  public static let three = FeatureLevel(3)
-  /// Backups have histories, and all nodes share their work.
-  public static let four = FeatureLevel(4)
   /// The newest level that this release supports. A data directory at level N has format N.
-  public static let newest = four
+  public static let newest = FeatureLevel(5)
 
   public static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.number < b.number }
 

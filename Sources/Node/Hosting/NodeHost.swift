@@ -98,8 +98,8 @@ final class NodeHost: ServiceHost {
       node.endpoints.mediaOrigin)
   }
 
-  func isInStep(from level: FeatureLevel) -> Bool {
-    node.metadataService.levels.commonLevel >= level && node.refusedSkewMicroseconds == nil
+  func isInStep(for feature: FeatureGate) -> Bool {
+    node.metadataService.levels.commonLevel.allows(feature) && node.refusedSkewMicroseconds == nil
   }
 
   func owns(_ partitionKey: [UInt8]) -> Bool {

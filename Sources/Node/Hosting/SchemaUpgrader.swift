@@ -119,7 +119,7 @@ final class SchemaUpgrader: SchemaKeeper {
 
   private func carryOut(_ upgrade: SchemaUpgrade) async throws {
     // Below level 3 the rest is added first, so that only encoding has to wait.
-    if node.metadata.snapshot.level >= .three { try await renameFormat1Tables() }
+    if node.metadata.snapshot.level.allows(.tableRenames) { try await renameFormat1Tables() }
     for statement in upgrade.statements {
       try Task.checkCancellation()
       // Somebody has dropped it meanwhile.

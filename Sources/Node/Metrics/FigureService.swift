@@ -91,7 +91,7 @@ final class FigureService: Service {
       ClusterFigures(nodes: [ClusterFigures.NodeLine(address: member.address, problem: problem)])
     }
     guard node.metadata.isAlive(member.hostID) else { return missing("It is down.") }
-    guard node.metadata.snapshot.level >= .three || member.hostID == host.hostID else {
+    guard node.metadata.snapshot.level.allows(.clusterFigures) || member.hostID == host.hostID else {
       return missing("It reports once the upgrade is finalized.")
     }
     let answer: Result<ClusterFigures, PeerFailure> = await suspend {

@@ -54,8 +54,8 @@ public final class LocalIndexes {
       index.indexer = indexer
       return index
     }
-    let isChanged = !wanted.elementsEqual(all, by: ===) || backfillsViews != (level >= .four)
-    backfillsViews = level >= .four
+    let isChanged = !wanted.elementsEqual(all, by: ===) || backfillsViews != level.allows(.viewBackfill)
+    backfillsViews = level.allows(.viewBackfill)
     all = wanted
     store.hasIndexes = !all.isEmpty
     byIncarnation = Dictionary(grouping: all, by: \.incarnation)

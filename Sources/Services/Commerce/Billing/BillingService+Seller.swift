@@ -16,7 +16,7 @@ extension BillingService: PlanSeller {
       "Use marquee billing credit, extend or gift instead.")
   }
 
-  public var supportsOwnPlans: Bool { featureLevel() >= .four }
+  public var supportsOwnPlans: Bool { featureLevel().allows(.ownPlans) }
 
   public func offers(in country: String) async throws -> PlanOffers? {
     try await store.prices.displayedBook().offers(in: country, atMilliseconds: world.clock.wallMilliseconds)
@@ -48,7 +48,7 @@ extension BillingService: PlanSeller {
   }
 
   private func checked(_ imported: ImportedSubscription) async throws -> SubscriptionImport {
-    try FeatureLevel.four.require(for: "Importing subscriptions", at: featureLevel())
+    try FeatureGate.importedSubscriptions.require(for: "Importing subscriptions", at: featureLevel())
     try await store.restores.state().requireRunning()
     let prices = try await store.prices.book(maxAge: .seconds(1))
     return try SubscriptionImport(imported, prices: prices, nowMilliseconds: world.clock.wallMilliseconds)

@@ -192,7 +192,7 @@ public final class BillingService {
   func takeCard(_ record: inout BillingRecord) async throws {
     if let setup = record.books.standing.setupID, var card = try await provider.card(ofSetup: setup) {
       // An older node would confirm the same payment without the mandate.
-      if featureLevel() < .four { card.needsMandate = nil }
+      if !featureLevel().allows(.importedSubscriptions) { card.needsMandate = nil }
       try await store.change(&record) { $0.books.take(card, of: setup) }
     }
     _ = try await takeSavedCard(&record)

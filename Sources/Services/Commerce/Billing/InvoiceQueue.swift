@@ -47,7 +47,7 @@ final class InvoiceQueue {
   }
 
   /// Below level 4 the node that should read the queue may be of an older release.
-  var isOpen: Bool { featureLevel() >= .four }
+  var isOpen: Bool { featureLevel().allows(.shardedBilling) }
 
   /// - Parameter attempt: counted from 0. A repeated one goes into a later slot, in case this node's clock is so far
   ///   behind that the current slot has already been read.

@@ -118,8 +118,8 @@ final class Prices {
     if isImmediate { json = PriceBook.dated(json, from: day.json) }
     var version = try PriceBook.Version(RequestValue(json))
     version.isImmediate = isImmediate
-    if let feature = version.level3Feature { try FeatureLevel.three.require(for: feature, at: level) }
-    if let feature = version.level4Feature { try FeatureLevel.four.require(for: feature, at: level) }
+    if let feature = version.level3Feature { try FeatureGate.widerPriceBooks.require(for: feature, at: level) }
+    if let feature = version.level4Feature { try FeatureGate.ownPlans.require(for: feature, at: level) }
     try version.checkIntervals(against: parse(published))
     let sameDay = published.last { $0.day == version.from }
     guard sameDay.map({ PriceBook.normalized($0.json) }) != json else { return }
@@ -161,10 +161,10 @@ final class Prices {
   }
 }
 
-extension FeatureLevel {
-  func require(for feature: String, at level: FeatureLevel) throws(Problem) {
-    guard level < self else { return }
-    throw Problem(409, "level", "The cluster's feature level is too low", "\(refusal(of: feature, at: level)).")
+extension FeatureGate {
+  func require(for action: String, at current: FeatureLevel) throws(Problem) {
+    guard !current.allows(self) else { return }
+    throw Problem(409, "level", "The cluster's feature level is too low", "\(level.refusal(of: action, at: current)).")
   }
 }
 

@@ -41,7 +41,7 @@ final class ScheduleShards {
   /// member that is down go to the next live one.
   func owned(in round: JobRound) -> [Int] {
     // Older releases go by the token ring, and all nodes must use the same rule.
-    guard featureLevel() >= .four else { return (0..<count).filter { round.owns(Int32($0)) } }
+    guard featureLevel().allows(.shardedBilling) else { return (0..<count).filter { round.owns(Int32($0)) } }
     let ordered = members().sorted { $0.hostID < $1.hostID }
     guard var position = ordered.firstIndex(where: { $0.hostID == hostID }) else { return [] }
     var shards: [Int] = []
@@ -60,7 +60,9 @@ final class ScheduleShards {
   private func follow() async throws {
     let select = SimpleStatement("SELECT shards FROM marquee_strong.billing_shard_count WHERE scope = 'all'", [])
     let shared = session.sharing(maxAge: .seconds(5))
-    guard featureLevel() >= .four, let rows = try await shared.readCommittedIfCreated(select) else { return }
+    guard featureLevel().allows(.shardedBilling), let rows = try await shared.readCommittedIfCreated(select) else {
+      return
+    }
     let stored: Int? = try rows.first?.optional("shards")
     count = max(count, stored ?? 0)
     // After a restore the stored count may be lower than the one that this node has used.

@@ -75,7 +75,7 @@ extension BillingService {
       guard payment.providerID == dispute.paymentID else { throw Self.unknown }
       guard let state = dispute.state else { return .ignored }
       // A node of level 2 would drop the record of later fees, and they would be booked again.
-      let fees = featureLevel() >= .three ? dispute.fees : Array(dispute.fees.prefix(1))
+      let fees = featureLevel().allows(.disputeFees) ? dispute.fees : Array(dispute.fees.prefix(1))
       try await act(on: &record) { $0.take(state, ofPayment: reference.payment, amount: dispute.amount, fees: fees) }
       return record.books.payments[place: reference.payment] == payment ? .repeated : .applied
     }

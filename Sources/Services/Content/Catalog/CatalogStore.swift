@@ -100,8 +100,10 @@ struct CatalogStore {
   func check(_ title: Title) async throws {
     try title.checkNames()
     // An older node would drop them when it saves the title. Directors pass, so that files with them still import.
-    if featureLevel() < .four, title.trailerID != nil || title.licensor != nil || !title.otherLicensors.isEmpty {
-      let refusal = FeatureLevel.four.refusal(of: "A trailer or a licensor", at: featureLevel())
+    if !featureLevel().allows(.trailersAndLicensors),
+      title.trailerID != nil || title.licensor != nil || !title.otherLicensors.isEmpty
+    {
+      let refusal = FeatureGate.trailersAndLicensors.level.refusal(of: "A trailer or a licensor", at: featureLevel())
       throw Problem(409, "feature-level", "The cluster's upgrade is not finished", "\(refusal).")
     }
     let ids = title.episodes.map(\.id)

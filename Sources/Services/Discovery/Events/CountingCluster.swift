@@ -20,6 +20,6 @@ extension CountingCluster {
   public init(_ host: any ServiceHost) {
     self.init(
       session: host.session, level: { host.featureLevel }, nodes: { host.members.map(\.datacenter) },
-      isClockRight: { host.isInStep(from: .four) }, upheavals: { host.upheavals })
+      isClockRight: { host.isInStep(for: .eventsByMinute) }, upheavals: { host.upheavals })
   }
 }

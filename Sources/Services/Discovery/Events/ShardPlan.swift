@@ -45,7 +45,7 @@ final class ShardPlan {
   }
 
   /// Below level 4, some nodes may know only the partitions of a whole hour and `Recounts`.
-  var isInUse: Bool { cluster.level() >= .four }
+  var isInUse: Bool { cluster.level().allows(.eventsByMinute) }
   var hasSeveralDatacenters: Bool { nodes.contains { $0 != nodes.first } }
   var queueCount: Int { max(1, (1 << (sizes.last?.bits ?? 0)) / Self.shardsPerQueue) }
 

@@ -150,7 +150,7 @@ public struct TableRestorer {
   // MARK: Indexes and views
 
   /// Otherwise they are created once the rows are in.
-  private var canHideViews: Bool { tables.metadata.snapshot.level >= .four }
+  private var canHideViews: Bool { tables.metadata.snapshot.level.allows(.viewBackfill) }
 
   /// Such a copy leaves the names of its indexes and views to the original, which may be restored later.
   private func isBeside(_ original: Table) -> Bool {

@@ -62,8 +62,8 @@ public protocol ServiceHost: AnyObject {
   var isMigrating: Bool { get }
   /// Whether the cluster is being restored from a backup. Requests and background jobs wait until that has finished.
   var isRestoring: Bool { get }
-  /// Whether every member supports at least this level, and this node's clock agrees with theirs.
-  func isInStep(from level: FeatureLevel) -> Bool
+  /// Whether every member supports the feature, and this node's clock agrees with theirs.
+  func isInStep(for feature: FeatureGate) -> Bool
   /// Changes whenever rows have come or gone without a write at that moment: by hints, or by a schema change.
   var upheavals: UInt64 { get }
   /// The node's repairs, compactions and streams.

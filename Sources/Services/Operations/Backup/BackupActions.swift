@@ -42,7 +42,8 @@ struct BackupActions {
   private func adopt(_ address: TargetAddress) async throws -> BackupResult {
     let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: false))
     guard context.hasHistories else {
-      throw BackupFailure(FeatureLevel.four.refusal(of: "Adopting a target", at: context.host.featureLevel))
+      throw BackupFailure(
+        FeatureGate.backupHistories.level.refusal(of: "Adopting a target", at: context.host.featureLevel))
     }
     var result = BackupResult(target: "\(address)")
     if let histories = context.histories, histories.address == address {

@@ -60,7 +60,7 @@ final class BackupContext {
     Hex.encode(hmacSHA256(key: snapshot.cluster.secret.bytes, [0] + internodeSecret).prefix(8))
   }
   /// Also whether the nodes can ask one another.
-  var hasHistories: Bool { host.featureLevel >= .four }
+  var hasHistories: Bool { host.featureLevel.allows(.backupHistories) }
   /// A cluster that has shipped since this second counts as running.
   var recentSeconds: Int64 { tables.nowSeconds - LogShipper.listingSlackSeconds / 2 }
   var liveHostIDs: Set<UUID> { Set(host.members.filter(\.isLive).map(\.hostID)) }
@@ -75,8 +75,8 @@ final class BackupContext {
   }
 
   func checkLevel() throws(BackupFailure) {
-    guard host.featureLevel < .three else { return }
-    throw BackupFailure(FeatureLevel.three.refusal(of: "Backup and restore", at: host.featureLevel))
+    guard !host.featureLevel.allows(.backups) else { return }
+    throw BackupFailure(FeatureGate.backups.level.refusal(of: "Backup and restore", at: host.featureLevel))
   }
 
   func open(_ address: TargetAddress, for use: BackupTarget.Use = .reading) async throws -> BackupTarget {
@@ -109,7 +109,8 @@ final class BackupContext {
   func checkMarker(of target: BackupTarget) throws(BackupFailure) {
     guard target.cluster == clusterID, let check = target.secretCheck else { return }
     guard hasHistories else {
-      throw BackupFailure(FeatureLevel.four.refusal(of: "Writing to \(target.address)", at: host.featureLevel))
+      throw BackupFailure(
+        FeatureGate.backupHistories.level.refusal(of: "Writing to \(target.address)", at: host.featureLevel))
     }
     guard check == secretCheck else { throw .copy(of: target.address, because: .otherSecret) }
   }

@@ -66,7 +66,8 @@ final class EncodingContext {
   }
 
   /// - Throws: `level` unless the cluster has reached it.
-  func require(_ level: FeatureLevel, for feature: String) throws(EncodingFailure) {
-    guard directory.featureLevel >= level else { throw .level(level.refusal(of: feature, at: directory.featureLevel)) }
+  func require(_ feature: FeatureGate, for action: String) throws(EncodingFailure) {
+    let current = directory.featureLevel
+    guard current.allows(feature) else { throw .level(feature.level.refusal(of: action, at: current)) }
   }
 }

@@ -38,13 +38,13 @@ final class JobManager {
       throw .leaving
     }
     var recipe = recipe ?? defaultRecipe
-    if recipe.isQuickFirst { try context.require(.three, for: "quick_first") }
-    if recipe.audioMap != nil { try context.require(.four, for: "audio_map") }
-    if recipe.burntInStream != nil { try context.require(.four, for: "burn_subtitles") }
+    if recipe.isQuickFirst { try context.require(.quickRenditions, for: "quick_first") }
+    if recipe.audioMap != nil { try context.require(.studioMasters, for: "audio_map") }
+    if recipe.burntInStream != nil { try context.require(.studioMasters, for: "burn_subtitles") }
     if recipe.dub != nil { try await checkDub(of: videoID) }
-    recipe.scoresOnTwoScreens = context.directory.featureLevel >= .three
-    recipe.has720pAlternate = context.directory.featureLevel >= .three
-    recipe.isParallel = context.directory.featureLevel >= .four
+    recipe.scoresOnTwoScreens = context.directory.featureLevel.allows(.twoScreenLadders)
+    recipe.has720pAlternate = context.directory.featureLevel.allows(.twoScreenLadders)
+    recipe.isParallel = context.directory.featureLevel.allows(.parallelEncodes)
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.
@@ -64,7 +64,7 @@ final class JobManager {
 
   /// A dub may wait for an encode that is under way.
   private func checkDub(of videoID: String) async throws(EncodingFailure) {
-    try context.require(.four, for: "dub")
+    try context.require(.lateTracks, for: "dub")
     do throws(QueryFailure) {
       let open = try await store.allOpenJobs(isExact: false)
       if open?.contains(where: { $0.videoID == videoID && $0.recipe.dub == nil }) != false { return }

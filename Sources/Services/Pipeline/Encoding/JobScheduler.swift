@@ -81,7 +81,9 @@ final class JobScheduler {
     context.logger.warning("encode task failed", ["task": task.description, "reason": "\(failure)"])
     var recorded = failure
     // A node of an earlier release could not read the job any more.
-    if failure.code == .cpuLimit, context.directory.featureLevel < .four { recorded.code = .unsupported }
+    if failure.code == .cpuLimit, !context.directory.featureLevel.allows(.cpuLimitFailures) {
+      recorded.code = .unsupported
+    }
     try await store.fail(task, recorded)
     guard failure.code.rulesOutSource else { return }
     if let job = try await store.job(task.job) { await uploads.remove(usedBy: job) }

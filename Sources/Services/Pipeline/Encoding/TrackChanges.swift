@@ -42,7 +42,7 @@ final class TrackChanges {
   }
 
   /// Below that level, the node that would publish a change may not know how.
-  var isEnabled: Bool { directory.featureLevel >= .four }
+  var isEnabled: Bool { directory.featureLevel.allows(.lateTracks) }
 
   // MARK: The queue
 

@@ -39,7 +39,7 @@ struct TrackRoutes {
         guard let name = AudioTrackName(name: request.parameters["track"] ?? "") else {
           throw Problem.badRequest("A track name is \(AudioTrackName.rule).")
         }
-        try context.require(.four, for: "Removing audio")
+        try context.require(.lateTracks, for: "Removing audio")
         try await context.trackChanges.removeAudio(name, of: try Self.videoID(in: request))
         return WebResponse(204)
       },

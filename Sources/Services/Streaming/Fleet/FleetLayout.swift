@@ -15,7 +15,7 @@ final class FleetLayout {
 
   init(host: any ServiceHost) { self.host = host }
 
-  var isRegional: Bool { host.featureLevel >= .four }
+  var isRegional: Bool { host.featureLevel.allows(.largeFleets) }
   var isPolled: Bool { !isRegional || host.world.clock.now < overlapEnd }
 
   /// Called after each poll.

@@ -122,7 +122,7 @@ extension FleetService {
   }
 
   private func add(_ record: EdgeRecord) async throws -> AddedEdge {
-    try require(.three, for: "An edge")
+    try require(.edges, for: "An edge")
     let key = Hex.encode(host.world.entropy.bytes(32))
     try await registry.change(record.name) { edges in
       try check(record, among: edges)
@@ -131,7 +131,7 @@ extension FleetService {
       }
       let count = edges.byName.count
       guard count < Self.maxEdges else { throw Self.conflict("A cluster has at most \(Self.maxEdges) edges.") }
-      if count >= Self.maxLevelThreeEdges { try require(.four, for: "A fleet of more than 500 edges") }
+      if count >= Self.maxLevelThreeEdges { try require(.largeFleets, for: "A fleet of more than 500 edges") }
       return RegisteredEdge(record: record, key: key, isDraining: false)
     }
     return AddedEdge(record: record, key: key)
@@ -139,7 +139,7 @@ extension FleetService {
 
   private func check(_ record: EdgeRecord, among edges: KnownEdges) throws {
     if record.capacityBytes > EdgeRecord.maxLevelThreeCapacityBytes {
-      try require(.four, for: "An edge of more than 16 TiB")
+      try require(.largeFleets, for: "An edge of more than 16 TiB")
     }
     if let other = edges.namesByURL[record.url], other != record.name {
       throw Self.conflict("Edge \(other) has this URL.")
@@ -150,8 +150,9 @@ extension FleetService {
     }
   }
 
-  private func require(_ level: FeatureLevel, for feature: String) throws {
-    guard host.featureLevel >= level else { throw Self.conflict(level.refusal(of: feature, at: host.featureLevel)) }
+  private func require(_ feature: FeatureGate, for action: String) throws {
+    let current = host.featureLevel
+    guard current.allows(feature) else { throw Self.conflict(feature.level.refusal(of: action, at: current)) }
   }
 
   private static func conflict(_ detail: String) -> Problem { Problem(409, "edges", "Conflict", detail) }

@@ -42,8 +42,9 @@ extension PlaybackService {
   }
 
   private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) async throws -> StreamBudget {
-    guard featureLevel() >= .four else {
-      let detail = FeatureLevel.four.refusal(of: "A stream without heartbeats", at: featureLevel())
+    guard featureLevel().allows(.streamsWithoutHeartbeats) else {
+      let detail = FeatureGate.streamsWithoutHeartbeats.level.refusal(
+        of: "A stream without heartbeats", at: featureLevel())
       throw Problem(409, "feature-level", "The cluster's upgrade is not finished", detail, pointer: "/keep_alive")
     }
     let length = try await session.sharing(maxAge: .zero).read(EncodeTable.read(.length, of: grant.feature.playedID))

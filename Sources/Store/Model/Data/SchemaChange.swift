@@ -42,12 +42,13 @@ public struct SchemaChange: Equatable, Sendable {
   public var level: FeatureLevel {
     switch action {
     case .createTable(_, let columns, _), .alterTable(.addColumns(let columns, _)):
-      masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType } ? .initial : .three
-    case .alterTable(.setMask), .renameTable, .createType, .addField, .renameFields, .dropType,
-      .dropIndex, .createView, .alterView, .dropView:
-      .three
+      masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType }
+        ? .initial : FeatureGate.columnKinds.level
+    case .alterTable(.setMask), .createType, .addField, .renameFields, .dropType: FeatureGate.columnKinds.level
+    case .renameTable: FeatureGate.tableRenames.level
+    case .dropIndex, .createView, .alterView, .dropView: FeatureGate.indexes.level
     case .createIndex(let index): index.level
-    case .hosts(.arrive), .hosts(.admit), .hosts(.extend): .four
+    case .hosts(.arrive), .hosts(.admit), .hosts(.extend): FeatureGate.machineMoves.level
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .alterTable, .dropTable, .truncateTable, .hosts, .takeOver,
       .role, .raiseLevel:
       .initial

@@ -65,6 +65,6 @@ extension Index {
   /// The lowest feature level at which all nodes make the same entries for it.
   var level: FeatureLevel {
     let hasNewOption = options.keys.contains { !Self.sasiOptions.contains($0) && $0 != "case_sensitive" }
-    return kind == .sasi && (splitsText || hasNewOption) ? .four : .three
+    return kind == .sasi && (splitsText || hasNewOption) ? FeatureGate.textAnalyzers.level : FeatureGate.indexes.level
   }
 }

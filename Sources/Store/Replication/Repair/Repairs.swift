@@ -63,7 +63,7 @@ public final class Repairs {
 
   /// Why no repair can be started; nil if one can.
   public var refusal: String? {
-    context.isEnabled ? nil : FeatureLevel.three.refusal(of: "Repair", at: context.metadata.snapshot.level)
+    context.isEnabled ? nil : FeatureGate.repair.level.refusal(of: "Repair", at: context.metadata.snapshot.level)
   }
 
   /// Repairs all ranges of some tables, whether or not this node is their replica.

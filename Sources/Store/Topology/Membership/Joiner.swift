@@ -95,7 +95,9 @@ public final class Joiner {
   private func request(of local: Member) -> HostsChange {
     guard !machine.isEmpty else { return replacedNode.map { .replace($0, by: local) } ?? .join(local) }
     // An older leader takes nodes one by one, and knows no racks by name.
-    guard clusterLevel >= .four else { return replacedNode == nil ? .join(local) : .replace(local.address, by: local) }
+    guard clusterLevel.allows(.machineMoves) else {
+      return replacedNode == nil ? .join(local) : .replace(local.address, by: local)
+    }
     let replaced = replacedNode?.split(separator: ",").map(String.init) ?? []
     return .arrive(Arrival(local, machine: machine, replaced: replaced))
   }

@@ -100,7 +100,7 @@ public final class Membership {
 
   private func followLevel() {
     peers.level = metadata.snapshot.level
-    core.setProbing(metadata.snapshot.level >= .four, now: world.clock.now)
+    core.setProbing(metadata.snapshot.level.allows(.probingGossip), now: world.clock.now)
   }
 
   public func greeted(by host: UUID, epoch: UInt32) {

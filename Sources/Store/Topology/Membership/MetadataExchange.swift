@@ -56,7 +56,7 @@ public final class MetadataExchange {
   func push(_ cluster: ClusterMetadata, to hosts: [UUID], completion: @escaping () -> Void) {
     let others = hosts.filter { $0 != metadata.snapshot.localHostID }
     let encoded = EncodedClusterMetadata(cluster)
-    guard others.count <= Self.fanOut || metadata.snapshot.level < .four else {
+    guard others.count <= Self.fanOut || !metadata.snapshot.level.allows(.schemaRelay) else {
       return relay(RelayedPush(leader: metadata.snapshot.localHostID, hosts: others, cluster: encoded), completion)
     }
     let answered = awaitAnswers(others.count, completion)

@@ -73,7 +73,7 @@ public struct Hello: ByteCodable, Equatable, Sendable {
       guard let lane = Lane(rawValue: try reader.uint8()) else { throw .badValue("lane") }
       self.lane = lane
     }
-    guard maxVersion >= Self.version(of: .three), !reader.isAtEnd else { return }
+    guard maxVersion >= Self.version(of: FeatureGate.rollbackDetection.level), !reader.isAtEnd else { return }
     for _ in 0..<(try reader.count(max: Self.maxRemembered)) {
       let hostID = try reader.uuid()
       remembered[hostID] = try reader.int64()

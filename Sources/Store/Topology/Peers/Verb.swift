@@ -112,10 +112,17 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .settle, .readSerially, .decide, .gossip, .pullSchema, .pushSchema, .orderSchema, .log, .vitals:
       .initial
     case .repairBegin, .repairPlan, .repairDigests, .repairDifference, .repairWrite, .repairFinish, .repairCommit,
-      .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
-      .lookUpIndex, .figures:
-      .three
-    case .backupRequest, .shareRead, .sharePage, .relaySchema: .four
+      .repairMarks:
+      FeatureGate.repair.level
+    case .progress: FeatureGate.rollbackDetection.level
+    case .drainCapture: FeatureGate.backups.level
+    case .manageSnapshots, .findSnapshot, .readSnapshot: FeatureGate.snapshots.level
+    case .updateCounters: FeatureGate.columnKinds.level
+    case .lookUpIndex: FeatureGate.indexes.level
+    case .figures: FeatureGate.clusterFigures.level
+    case .backupRequest: FeatureGate.backupHistories.level
+    case .shareRead, .sharePage: FeatureGate.sharedReads.level
+    case .relaySchema: FeatureGate.schemaRelay.level
     }
   }
 

@@ -24,7 +24,7 @@ final class CatalogBed {
 
   /// - Parameter wrap: what the service's statements go through.
   init(
-    featureLevel: FeatureLevel = .four, nodes: Int = 1, wrap: (any StatementRunner) -> any StatementRunner = { $0 }
+    featureLevel: FeatureLevel = .newest, nodes: Int = 1, wrap: (any StatementRunner) -> any StatementRunner = { $0 }
   ) {
     let loop = TestLoop()
     bed = TestBed(keyspace: nil, clock: loop.clock)

@@ -33,7 +33,7 @@ final class CountingBed {
 
   var now: Int64 { company.now }
 
-  init(nodes count: Int, level: FeatureLevel = .four) throws {
+  init(nodes count: Int, level: FeatureLevel = .newest) throws {
     company = try Company()
     self.level = level
     grow(to: count)

@@ -55,7 +55,7 @@ final class AccountBed {
   var isCutOff = false
 
   /// - Parameter routes: of other services.
-  init(with routes: [Route] = [], level: FeatureLevel = .four) throws {
+  init(with routes: [Route] = [], level: FeatureLevel = .newest) throws {
     let loop = TestLoop()
     clock = loop.clock
     bed = TestBed(keyspace: nil, clock: loop.clock)

@@ -16,7 +16,7 @@ private final class LongJob {
   let id: UUID
   var store: JobStore { bed.service.context.store }
 
-  init(level: FeatureLevel = .four, on bed: Bed = Bed()) throws {
+  init(level: FeatureLevel = .newest, on bed: Bed = Bed()) throws {
     self.bed = bed
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]

@@ -39,7 +39,7 @@ private final class SharingBed {
   let members: [Member]
   var nodes: [(session: Session, metadata: Metadata, peers: Peers)] = []
 
-  init(_ count: UInt64, level: FeatureLevel = .four, external: Set<UInt64> = []) throws {
+  init(_ count: UInt64, level: FeatureLevel = .newest, external: Set<UInt64> = []) throws {
     store = CountingStore(timers: net.timers)
     members = (1...count).map {
       Member(hostID: UUID(random: $0, $0), address: "127.0.0.\($0)", datacenter: "d", rack: "r", tokens: [Int64($0)])

@@ -24,10 +24,10 @@ import Testing
     try apply(SchemaChange(keyspace: "", .hosts(.join(member(2)))))
     try apply(SchemaChange(keyspace: "", .role(.create("r", .init(canLogIn: true, password: "p")))))
     try apply(SchemaChange(keyspace: "", .role(.grant(RoleGrant(role: "r", resource: "data/k", permissions: ["s"])))))
-    try apply(SchemaChange(keyspace: "", .raiseLevel(.three)))
+    try apply(SchemaChange(keyspace: "", .raiseLevel(FeatureLevel(3))))
     history.append(try #require(history.last).goingOn(inLog: UUID(high: 9, low: 9)))
     try apply(SchemaChange(keyspace: "k", .dropKeyspace))
-    history.append(ClusterMetadata.empty.founded(secret: [4, 5], level: .three))
+    history.append(ClusterMetadata.empty.founded(secret: [4, 5], level: FeatureLevel(3)))
     return history
   }
 

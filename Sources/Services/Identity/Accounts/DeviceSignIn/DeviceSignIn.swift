@@ -40,8 +40,8 @@ struct DeviceSignIn {
   func begin(_ device: Device, from place: String) async throws -> DeviceCode {
     guard sessions.tokens != nil else { throw AccountFailure.noSecret }
     // An older node would answer the later steps with 404.
-    guard featureLevel() >= .four else {
-      let reason = FeatureLevel.four.refusal(of: "Signing in by code", at: featureLevel())
+    guard featureLevel().allows(.signInByCode) else {
+      let reason = FeatureGate.signInByCode.level.refusal(of: "Signing in by code", at: featureLevel())
       throw Problem(503, "upgrading", "Sign in with a password for now", reason)
     }
     try newCodes.charge(place)

@@ -45,7 +45,7 @@ struct EmailQueue {
     trimmer = QueueTrimmer(table: "marquee.letters", partition: "hour = ?", order: .timeUUID("id"), session: available)
   }
 
-  var isSharded: Bool { featureLevel() >= .four }
+  var isSharded: Bool { featureLevel().allows(.shardedEmails) }
   var currentHour: Int64 { world.clock.wallSeconds / 3600 }
 
   /// The partitions that are sent from, by priority.

@@ -1,0 +1,62 @@
+// Everything that waits for a feature level, because nodes of an earlier release could not read or honour it.
+// Code asks for a feature by name, never for a level. The manual's reference is generated from this table.
+
+public enum FeatureGate: String, CaseIterable, Sendable {
+  case repair, rollbackDetection, backups, snapshots, tableRenames, columnKinds, indexes, clusterFigures
+  case signOutList, streamLeases, widerPriceBooks, disputeFees, quickRenditions, twoScreenLadders, edges
+  case backupHistories, probingGossip, schemaRelay, machineMoves, sharedReads, textAnalyzers, viewBackfill
+  case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
+  case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
+  case parallelEncodes, cpuLimitFailures, largeFleets
+
+  /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
+  private var row: (level: UInt8, summary: StaticString) {
+    switch self {
+    case .repair: (3, "Repair, and the purging of tombstones and expired values")
+    case .rollbackDetection: (3, "The detection of a data directory that has gone back in time")
+    case .backups: (3, "Backup and restore")
+    case .snapshots: (3, "Snapshots across the cluster")
+    case .tableRenames: (3, "Renaming tables, which the migration from format 1 needs")
+    case .columnKinds: (3, "User-defined types, counters and column masks")
+    case .indexes: (3, "Secondary indexes and materialized views")
+    case .clusterFigures: (3, "Other nodes' figures in the console")
+    case .signOutList: (3, "A list of sign-outs that every node writes")
+    case .streamLeases: (3, "Heartbeats without a consensus round")
+    case .widerPriceBooks: (3, "More currencies, prices and sellers' details in price books")
+    case .disputeFees: (3, "Several fees for one dispute")
+    case .quickRenditions: (3, "A quick first rendition")
+    case .twoScreenLadders: (3, "Scoring large sources on two screens, and an alternate rendition at 720p")
+    case .edges: (3, "Edge caches")
+    case .backupHistories: (4, "Histories in backup targets, and backups that all nodes share")
+    case .probingGossip: (4, "Gossip of constant cost")
+    case .schemaRelay: (4, "Schema changes relayed from node to node")
+    case .machineMoves: (4, "Machines that join in one move, and several moves at once")
+    case .sharedReads: (4, "Reads and scans that nodes share")
+    case .textAnalyzers: (4, "SASI's DelimiterAnalyzer and other options that split text")
+    case .viewBackfill: (4, "The backfill of materialized views")
+    case .watchedStreams: (4, "Heartbeats without reads")
+    case .versionedTakeDowns: (4, "A version for the list of take-downs")
+    case .streamsWithoutHeartbeats: (4, "Streams for players that send no heartbeats")
+    case .eventsByMinute: (4, "Events in partitions by minute")
+    case .ownPlans: (4, "Own plans, and price books that take effect at once")
+    case .importedSubscriptions: (4, "Imported subscriptions, and their cards' mandates")
+    case .shardedBilling: (4, "A queue of invoices, and a billing schedule that grows with the cluster")
+    case .shardedEmails: (4, "A sharded email queue, customer imports and changes of email address")
+    case .signInByCode: (4, "Sign-in by code")
+    case .trailersAndLicensors: (4, "Titles' trailers and licensors")
+    case .sharedSources: (4, "Sources in shared folders, and versions of sources in S3")
+    case .studioMasters: (4, "Audio maps and burnt-in subtitles")
+    case .lateTracks: (4, "Changing a published title's tracks")
+    case .parallelEncodes: (4, "Parallel analysis and audio in encode jobs")
+    case .cpuLimitFailures: (4, "A failure code for an encode's CPU limit")
+    case .largeFleets: (4, "More than 500 edges, edges above 16 TiB, and check-ins by region")
+    }
+  }
+
+  public var level: FeatureLevel { FeatureLevel(row.level) }
+  public var summary: String { row.summary.description }
+}
+
+extension FeatureLevel {
+  public func allows(_ feature: FeatureGate) -> Bool { self >= feature.level }
+}
