@@ -262,8 +262,8 @@ final class RawPeer: StreamHandler {
       (identity(hostB, addressA), "both ends of the connection have host id \(hostB)"),
       (
         newer,
-        "the cluster is at feature level 7, and the release on 127.0.0.2 supports only level 4: install a newer"
-          + " release there and start it again"
+        "the cluster is at feature level 7, and the release on 127.0.0.2 supports only level \(FeatureLevel.newest):"
+          + " install a newer release there and start it again"
       ),
     ]
     for (hello, reason) in cases {
