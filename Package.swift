@@ -30,8 +30,9 @@ let coldWhenSimulating = [
 /// The modules that statements and heartbeats spend their time in. Their release build is profile-guided.
 let profiled: Set<String> = [
   "Access", "AccountRecords", "Base", "CQL", "CQLServer", "Codec", "Coordinator", "Crypto", "Data", "Events", "Frames",
-  "HTTP", "HTTPServer", "Loop", "Paxos", "Peers", "Playback", "Query", "Replica", "Ring", "Slots", "Storage", "Titles",
-  "Viewers", "Web", "World",
+  "HTTP", "HTTPServer", "Loop", "Paxos", "Peers", "Playback", "Query", "Replica", "Ring", "Sessions", "Slots",
+  "Storage",
+  "Titles", "Viewers", "Web", "World",
 ]
 /// `Tools/record-profile` sets the variable.
 let profileFlag =
@@ -131,118 +132,124 @@ let modules: [Module] = [
     imports: [
       "Base", "Codec", "Coordinator", "Data", "Gossip", "Metadata", "Peers", "Replica", "Ring", "Storage", "World",
     ], tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Language/Sessions",
+    imports: ["Access", "Base", "Coordinator", "Crypto", "Data", "Metadata", "Ring", "World"],
+    tests: ["Query", "TestStore", "TestWorld"]),
   Module("Sources/Store/Language/CQL", imports: ["Base", "Crypto", "Data"], system: ["Glibc"]),
   Module(
     "Sources/Store/Language/Query",
-    imports: ["Access", "Base", "CQL", "Codec", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "World"],
-    tests: ["Storage", "TestStore", "TestWorld"]),
+    imports: [
+      "Access", "Base", "CQL", "Codec", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "Sessions",
+      "World",
+    ], tests: ["Storage", "TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Frames", imports: ["Base", "Codec", "Data"]),
   Module("Sources/Store/Protocol/Access", imports: ["Base", "Crypto", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/CQLServer",
-    imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
+    imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "Sessions", "World"],
     tests: ["Metadata", "TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/ExternalStore",
-    imports: ["Access", "Base", "Client", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
+    imports: ["Access", "Base", "Client", "Coordinator", "Data", "Frames", "Ring", "Sessions", "World"],
     tests: ["TestWorld"]),
   Module("Sources/Services/Framework/HTTP", imports: ["Base"], tests: ["TestWorld"]),
   Module(
-    "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Query", "World"],
-    tests: ["Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Viewers"]),
+    "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Sessions", "World"],
+    tests: ["Query", "Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Viewers"]),
   Module(
     "Sources/Services/Framework/HTTPServer", imports: ["Base", "HTTP", "Web", "World"], tests: ["Crypto", "TestWorld"]),
   Module(
     "Sources/Services/Framework/Restoring",
-    imports: ["Base", "Codec", "Data", "Metadata", "Query", "Ring", "Web", "World"]),
-  Module("Sources/Services/Domain/Viewers", imports: ["Base", "Query", "Web", "World"]),
-  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Viewers", "Web", "World"]),
+    imports: ["Base", "Codec", "Data", "Metadata", "Ring", "Sessions", "Web", "World"]),
+  Module("Sources/Services/Domain/Viewers", imports: ["Base", "Sessions", "Web", "World"]),
+  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
   Module(
-    "Sources/Services/Domain/Branding", imports: ["Base", "CSite", "Crypto", "HTTP", "Query", "Web"], system: ["Glibc"],
-    tests: nil),
+    "Sources/Services/Domain/Branding", imports: ["Base", "CSite", "Crypto", "HTTP", "Sessions", "Web"],
+    system: ["Glibc"], tests: nil),
   Module("Sources/Services/Domain/KeyServer", imports: ["Base", "Crypto", "Media", "World", "XML"]),
   Module(
     "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
     tests: ["TestWorld"]),
   Module("Sources/Services/Domain/Emails", imports: ["Base", "Branding", "Web", "World"], tests: nil),
-  Module("Sources/Services/Domain/AccountRecords", imports: ["Base", "Query", "Viewers", "Web", "World"], tests: nil),
+  Module(
+    "Sources/Services/Domain/AccountRecords", imports: ["Base", "Sessions", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Domain/Slots",
-    imports: ["AccountRecords", "Base", "Crypto", "Media", "Query", "Titles", "Viewers", "Web", "World"], tests: nil),
+    imports: ["AccountRecords", "Base", "Crypto", "Media", "Sessions", "Titles", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Identity/Accounts",
     imports: [
-      "Access", "AccountRecords", "Base", "Branding", "CQREncode", "Crypto", "Emails", "ICU", "Query", "Records",
+      "Access", "AccountRecords", "Base", "Branding", "CQREncode", "Crypto", "Emails", "ICU", "Records", "Sessions",
       "Slots", "Viewers", "Web", "World",
-    ],
-    tests: ["HTTP", "Media", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
+    ], tests: ["HTTP", "Media", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
   Module(
     "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
   Module(
     "Sources/Services/Commerce/Payments",
-    imports: ["Base", "Branding", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
-    tests: ["TestWorld"]),
+    imports: ["Base", "Branding", "Crypto", "HTTP", "Ledger", "Sessions", "Web", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Commerce/Receipts", imports: ["Base", "Branding", "CPDF", "Ledger", "Web", "World"],
     tests: ["CZ", "TestWorld"]),
   Module(
     "Sources/Services/Commerce/Billing",
     imports: [
-      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Query", "Receipts",
-      "ServicesSchema", "Viewers", "Web", "World",
-    ],
-    tests: ["Access", "Checkers", "TestStore", "TestWeb", "TestWorld"]),
+      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Receipts",
+      "ServicesSchema", "Sessions", "Viewers", "Web", "World",
+    ], tests: ["Access", "Checkers", "Query", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Query", "Titles", "Web", "World"],
-    tests: ["Access", "HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Sessions", "Titles", "Web", "World"],
+    tests: ["Access", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Content/Artwork", imports: ["Base", "Crypto", "HTTP", "Media", "Query", "Titles", "Web"],
-    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld", "World"]),
+    "Sources/Services/Content/Artwork", imports: ["Base", "Crypto", "HTTP", "Media", "Sessions", "Titles", "Web"],
+    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "World"]),
   Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",
-    imports: ["Access", "Base", "Codec", "HTTP", "Query", "Search", "Titles", "Viewers", "Web", "World"],
-    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Access", "Base", "Codec", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
   Module(
-    "Sources/Services/Discovery/Lists", imports: ["Base", "Query", "Titles", "Viewers", "Web", "World"],
+    "Sources/Services/Discovery/Lists", imports: ["Base", "Sessions", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Events",
-    imports: ["Base", "Codec", "Crypto", "Query", "Ring", "Titles", "Viewers", "Web", "World"],
-    system: ["Glibc"], tests: ["Coordinator", "Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Codec", "Crypto", "Ring", "Sessions", "Titles", "Viewers", "Web", "World"], system: ["Glibc"],
+    tests: ["Coordinator", "Data", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Training",
-    imports: ["Base", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
+    imports: ["Base", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Home",
-    imports: ["Base", "Branding", "Codec", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Branding", "Codec", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",
-    imports: ["Base", "Branding", "CLocale", "HTTP", "Media", "Query", "Titles", "Viewers", "Web", "World"],
+    imports: ["Base", "Branding", "CLocale", "HTTP", "Media", "Sessions", "Titles", "Viewers", "Web", "World"],
     tests: ["Crypto", "Home", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/ViewingReports",
-    imports: ["Base", "Codec", "Query", "Records", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "Billing", "HTTP", "Media", "Platform", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Codec", "Records", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: [
+      "Access", "Billing", "HTTP", "Media", "Platform", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld",
+    ]),
   Module("Sources/Services/Pipeline/Subtitles", imports: ["Text", "XML"]),
   Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Report", imports: ["Base", "Crypto", "Media"], system: ["Glibc"]),
   Module(
     "Sources/Services/Pipeline/Encoding",
     imports: [
-      "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Query", "Report", "Shots", "Subtitles", "Titles",
-      "Web", "World", "XML",
-    ], tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+      "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Report", "Sessions", "Shots", "Subtitles",
+      "Titles", "Web", "World", "XML",
+    ], tests: ["HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback",
-    imports: ["AccountRecords", "Base", "Media", "Query", "Slots", "Titles", "Viewers", "Web", "World"],
+    imports: ["AccountRecords", "Base", "Media", "Sessions", "Slots", "Titles", "Viewers", "Web", "World"],
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
@@ -253,15 +260,14 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Streaming/Fleet",
     imports: [
-      "Base", "Codec", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Query", "Titles", "Web",
+      "Base", "Codec", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Sessions", "Titles", "Web",
       "World",
-    ],
-    tests: ["Access", "Ring", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    ], tests: ["Access", "Query", "Ring", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Streaming/ABR", imports: ["Text"], system: ["Glibc"]),
   Module(
     "Sources/Services/Operations/Canary",
-    imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Viewers", "Web", "World"],
-    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Crypto", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Operations/Launch",
     imports: ["Base", "Branding", "CMark", "HTTP", "Media", "Text", "Web", "World", "XML"],
@@ -271,8 +277,9 @@ let modules: [Module] = [
     imports: ["Base", "Codec", "Crypto", "Data", "HTTP", "MediaStore", "Ring", "World", "XML"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Operations/Backup",
-    imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Restoring", "Ring", "Web", "World"],
-    tests: nil),
+    imports: [
+      "Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Restoring", "Ring", "Sessions", "Web", "World",
+    ], tests: nil),
   Module("Sources/UI/Pages", imports: ["Base", "Branding", "CSite", "Codec", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
@@ -286,19 +293,17 @@ let modules: [Module] = [
   Module(
     "Sources/Platform",
     imports: [
-      "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
-      "Branding", "CustomerFiles", "Emails", "Launch",
-      "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
-      "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers",
-      "ViewingReports",
-      "Web", "World",
-    ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+      "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
+      "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "Home",
+      "KeyServer", "Launch", "Licensing", "Lists", "Media", "MediaStore", "Pages", "Playback", "Sessions", "Slots",
+      "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
+    ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",
     imports: [
       "Access", "Base", "CQLServer", "Coordinator", "Crypto", "Data", "ExternalStore", "Frames", "Gossip", "HTTP",
       "HTTPServer", "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Restoring", "Ring",
-      "Storage", "Web", "World",
+      "Sessions", "Storage", "Web", "World",
     ], tests: ["Catalog", "Media", "Platform", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Edge",
@@ -333,17 +338,18 @@ let modules: [Module] = [
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
     "Tests/TestStore",
-    imports: ["Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "TestWorld", "World"],
-    tests: nil),
+    imports: [
+      "Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "Sessions", "TestWorld", "World",
+    ], tests: nil),
   Module(
     "Tests/TestWeb",
-    imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Query", "Ring", "TestWorld", "Viewers", "Web", "World"],
+    imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Ring", "Sessions", "TestWorld", "Viewers", "Web", "World"],
     tests: nil),
   Module(
     "Tests/TestCompany",
     imports: [
-      "Base", "Crypto", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles", "Web",
-      "World",
+      "Base", "Crypto", "HTTP", "Query", "ServicesSchema", "Sessions", "TestStore", "TestWeb", "TestWorld", "Titles",
+      "Web", "World",
     ], tests: nil),
 ]
 

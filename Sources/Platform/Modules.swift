@@ -25,7 +25,7 @@ import Media
 import MediaStore
 import Pages
 import Playback
-import Query
+import Sessions
 import Slots
 import Storefront
 import Titles

@@ -7,7 +7,7 @@ import Data
 import HTTP
 import Media
 import Platform
-import Query
+import Sessions
 import TestCompany
 import TestWeb
 import TestWorld

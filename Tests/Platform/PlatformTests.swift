@@ -6,6 +6,7 @@ import Billing
 import HTTP
 import Media
 import Query
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -4,6 +4,7 @@ import Base
 import HTTP
 import Query
 import ServicesSchema
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

@@ -2,7 +2,7 @@
 
 import Base
 import Crypto
-import Query
+import Sessions
 import TestWeb
 import TestWorld
 import Web

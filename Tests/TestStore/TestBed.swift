@@ -7,6 +7,7 @@ import Data
 import Metadata
 import Query
 import Ring
+import Sessions
 import TestWorld
 import World
 

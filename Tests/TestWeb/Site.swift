@@ -3,7 +3,7 @@
 import Base
 import Crypto
 import HTTP
-import Query
+import Sessions
 import TestWorld
 import Viewers
 import Web

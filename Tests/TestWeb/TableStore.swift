@@ -4,8 +4,8 @@
 import Access
 import Base
 import Data
-import Query
 import Ring
+import Sessions
 
 /// Answers by table; each table may have a failure for a level.
 public final class TableStore: StatementRunner {

@@ -1,4 +1,4 @@
-// Clients that take a lease and write behind its fence, as `Query/Leases.swift` has it. They pause for
+// Clients that take a lease and write behind its fence, as `Sessions/Leases.swift` has it. They pause for
 // longer than they hold it, and take others' before they have run out, as with clocks that are far apart: what keeps
 // the writes of two holders apart is the fence alone.
 

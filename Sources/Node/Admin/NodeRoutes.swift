@@ -5,6 +5,7 @@ import Base
 import HTTP
 import Query
 import Ring
+import Sessions
 import Web
 import World
 

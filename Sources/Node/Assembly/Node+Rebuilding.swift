@@ -7,10 +7,10 @@ import Gossip
 import Membership
 import Metadata
 import Paxos
-import Query
 import Repair
 import Replica
 import Ring
+import Sessions
 import Storage
 
 /// How far a node is with its gaps.

@@ -17,6 +17,7 @@ import Query
 import Repair
 import Replica
 import Ring
+import Sessions
 import Storage
 import Web
 import World

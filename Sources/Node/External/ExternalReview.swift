@@ -5,6 +5,7 @@ import Base
 import ExternalStore
 import Query
 import Ring
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -3,6 +3,7 @@
 
 import ExternalStore
 import Query
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -6,6 +6,7 @@ import ExternalStore
 import Frames
 import Metadata
 import Query
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 
 import Base
 import Peers
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

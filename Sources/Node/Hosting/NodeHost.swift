@@ -8,6 +8,7 @@ import ExternalStore
 import Metadata
 import Query
 import Ring
+import Sessions
 import Web
 import World
 

@@ -2,8 +2,8 @@
 
 import Base
 import Data
-import Query
 import Replica
+import Sessions
 import Storage
 import World
 

@@ -10,6 +10,7 @@ import Data
 import Metadata
 import Query
 import Ring
+import Sessions
 import Web
 import World
 

@@ -3,7 +3,7 @@
 
 import Base
 import Data
-import Query
+import Sessions
 import Web
 
 struct PersonalTables {

@@ -6,7 +6,7 @@
 import Base
 import Data
 import Metadata
-import Query
+import Sessions
 import Storage
 import Web
 import World

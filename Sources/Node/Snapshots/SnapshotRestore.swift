@@ -6,9 +6,9 @@ import Base
 import Data
 import Metadata
 import Peers
-import Query
 import Restoring
 import Ring
+import Sessions
 import Web
 import World
 

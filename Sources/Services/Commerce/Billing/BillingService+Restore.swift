@@ -2,7 +2,7 @@
 // request may, so one request starts it and others poll it.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

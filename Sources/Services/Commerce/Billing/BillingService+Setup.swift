@@ -5,8 +5,8 @@ import Branding
 import Crypto
 import Emails
 import Payments
-import Query
 import ServicesSchema
+import Sessions
 import Web
 import World
 

@@ -9,8 +9,8 @@ import Crypto
 import Emails
 import Ledger
 import Payments
-import Query
 import Receipts
+import Sessions
 import Viewers
 import Web
 import World

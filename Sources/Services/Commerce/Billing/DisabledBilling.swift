@@ -1,7 +1,7 @@
 // Replaces billing while `billing.provider` is none. A ledger that is restored into such a cluster still needs its
 // pause, or enabling billing later would charge customers again.
 
-import Query
+import Sessions
 import Web
 
 /// Loop-bound.

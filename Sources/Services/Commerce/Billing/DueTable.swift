@@ -1,7 +1,7 @@
 // When each account is due for the schedule. `ScheduleShards` says which shard a row goes to.
 
 import Base
-import Query
+import Sessions
 import Web
 
 struct DueRow {

@@ -5,7 +5,7 @@
 
 import Base
 import Ledger
-import Query
+import Sessions
 import Web
 import World
 

@@ -3,7 +3,7 @@
 import Base
 import Crypto
 import Ledger
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,6 +1,6 @@
 // Plain statements that any later one has to see, in whichever datacenter. Without a quorum they are refused.
 
-import Query
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -4,7 +4,7 @@
 import Base
 import Ledger
 import Payments
-import Query
+import Sessions
 import Viewers
 import World
 

@@ -4,7 +4,7 @@
 import Base
 import HTTP
 import Ledger
-import Query
+import Sessions
 import Web
 import World
 

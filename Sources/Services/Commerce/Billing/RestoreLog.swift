@@ -2,7 +2,7 @@
 // until an operator has compared the ledger with the payment provider.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 // work: if two nodes both believe that they hold it, each account's version keeps them apart (BillingStore.swift).
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

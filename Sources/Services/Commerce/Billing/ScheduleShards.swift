@@ -4,7 +4,7 @@
 // account's row stays where it is, and its next row goes to a shard of the new count.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -7,7 +7,7 @@ import Crypto
 import Emails
 import Ledger
 import Payments
-import Query
+import Sessions
 import Viewers
 import World
 

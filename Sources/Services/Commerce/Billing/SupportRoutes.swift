@@ -5,7 +5,7 @@ import Crypto
 import HTTP
 import Ledger
 import Payments
-import Query
+import Sessions
 import Viewers
 import Web
 

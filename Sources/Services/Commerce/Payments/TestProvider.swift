@@ -6,7 +6,7 @@ import Base
 import Branding
 import Crypto
 import Ledger
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,7 +1,7 @@
 // A title's pictures: what an editor has uploaded, else a frame of the film, else (for a poster) one that is drawn.
 
 import Media
-import Query
+import Sessions
 import Web
 
 enum ArtworkFailure: ProblemConvertible {

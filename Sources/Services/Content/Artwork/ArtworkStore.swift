@@ -3,7 +3,7 @@
 
 import Base
 import Crypto
-import Query
+import Sessions
 import Titles
 import Web
 

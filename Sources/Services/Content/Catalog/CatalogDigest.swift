@@ -2,7 +2,7 @@
 
 import Base
 import Codec
-import Query
+import Sessions
 import Titles
 import Web
 

@@ -1,7 +1,7 @@
 // A look at everything, table by table. Changes are followed meanwhile.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World
@@ -28,7 +28,7 @@ extension CatalogIndex {
   private var scanSession: AvailableSession { sharesScans ? store.session.sharingScans : store.session }
 
   /// In milliseconds since 1970.
-  private var oldestSharedPage: Int64 { world.clock.wallMilliseconds - SharedScans.maxAge.wholeMilliseconds }
+  private var oldestSharedPage: Int64 { world.clock.wallMilliseconds - Sharing.maxPageAge.wholeMilliseconds }
 
   private func sweepTitles() async throws {
     var missed = Set(shelf.slots.lazy.filter { $0.card != nil }.map(\.id))

@@ -6,7 +6,7 @@
 // `SweepSchedule` says so. The first two looks are shared reads of IDs, and a node reads titles only for a new ID.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -4,8 +4,8 @@
 import Access
 import Base
 import HTTP
-import Query
 import Search
+import Sessions
 import Titles
 import Viewers
 import Web

@@ -1,7 +1,7 @@
 // Titles in the store, and what they were before.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 

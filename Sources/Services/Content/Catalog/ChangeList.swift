@@ -2,7 +2,7 @@
 // For all other writes to titles, plain CQL's too, the node that they came through owes the word.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -2,7 +2,7 @@
 // named and left out. Sent again, the same titles are written again, and nothing is there twice.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -2,7 +2,7 @@
 // from a quorum, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -1,6 +1,6 @@
 // How far a queue or a shard has been worked through. Work may be repeated, so a cursor is saved only now and then.
 
-import Query
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -1,7 +1,7 @@
 // What the counting of events and plays needs to know of the cluster.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// Loop-bound.

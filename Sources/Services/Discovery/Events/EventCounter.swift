@@ -1,6 +1,6 @@
 // From a player's events to the hourly totals (Cluster/docs/design/services.md, "Counting events").
 
-import Query
+import Sessions
 import Titles
 import Web
 import World

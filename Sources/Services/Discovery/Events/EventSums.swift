@@ -1,7 +1,7 @@
 // Sums of events by title, region and device, and by edge cache.
 
 import Base
-import Query
+import Sessions
 import Titles
 
 /// Sums of events.

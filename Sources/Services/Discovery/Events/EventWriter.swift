@@ -2,7 +2,7 @@
 // shard is swept once it has closed. For any other, the partition is marked before the event is acknowledged.
 
 import Base
-import Query
+import Sessions
 import Titles
 import World
 

@@ -1,6 +1,6 @@
 // The unit in which events and plays are stored and summed.
 
-import Query
+import Sessions
 import Titles
 
 /// An hour in UTC.

@@ -1,8 +1,8 @@
 // Sums each minute of this node's shards once, when no more events can arrive for it on time.
 
 import Base
-import Query
 import Ring
+import Sessions
 import Titles
 import Web
 import World

@@ -1,7 +1,7 @@
 // The sums that each `SumNode` adds up. A row's timestamp grows with its number of events, so that a slow or repeated
 // count never replaces a newer one, whatever the nodes' clocks say.
 
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,6 +1,6 @@
 // Writes many rows of one partition in few operations.
 
-import Query
+import Sessions
 
 extension AvailableSession {
   /// Batches have these sizes only, so that few statements are prepared. The last row fills the rest of a batch.

@@ -1,8 +1,8 @@
 // How well titles play: events as they have come, and their sums by hour, title, region, device and edge.
 
 import Base
-import Query
 import Ring
+import Sessions
 import Titles
 import Web
 import World

@@ -4,7 +4,7 @@
 // Every node reads all marks, so this does not scale. From level 4 on, one node drains what is left.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 // grows, so a node with an old copy does no harm, and nodes read it only when they have a reason to.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

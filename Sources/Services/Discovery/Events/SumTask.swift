@@ -2,7 +2,7 @@
 
 import Base
 import Codec
-import Query
+import Sessions
 
 enum SumTask {
   /// A mark: the partition is about to get events, or has got some, that no sweep will see.

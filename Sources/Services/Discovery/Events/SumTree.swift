@@ -1,8 +1,8 @@
 // Carries sums from a partition of events up to the hour's totals. Each step replaces one source of the next node and
 // then tells that node's queue, so a step may be repeated, or taken by two nodes at once.
 
-import Query
 import Ring
+import Sessions
 import Web
 import World
 

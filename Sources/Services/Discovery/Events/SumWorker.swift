@@ -1,8 +1,8 @@
 // Works through this node's queues of `SumTask`s: counts the marked partitions, then merges from the leaves upward.
 
 import Base
-import Query
 import Ring
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 // A message stays until the owner has finished with it, so it is handled at least once.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

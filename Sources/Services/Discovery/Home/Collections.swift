@@ -2,7 +2,7 @@
 
 import Base
 import Branding
-import Query
+import Sessions
 import Titles
 import Web
 import World

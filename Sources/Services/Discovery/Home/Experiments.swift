@@ -3,7 +3,7 @@
 
 import Base
 import Codec
-import Query
+import Sessions
 import Web
 import World
 

@@ -3,8 +3,8 @@
 
 import Base
 import Branding
-import Query
 import Recommend
+import Sessions
 import Titles
 import Viewers
 import Web

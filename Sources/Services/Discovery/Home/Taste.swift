@@ -2,7 +2,7 @@
 // taken as it was known, and where it was not, the page has popular titles in its rows' place.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

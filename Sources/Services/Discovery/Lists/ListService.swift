@@ -2,7 +2,7 @@
 // with a single replica, and of two changes to one thing the later stands.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

@@ -3,7 +3,7 @@
 import Base
 import Branding
 import HTTP
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

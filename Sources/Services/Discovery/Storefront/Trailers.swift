@@ -5,7 +5,7 @@
 
 import Base
 import Media
-import Query
+import Sessions
 import Titles
 import Web
 import World

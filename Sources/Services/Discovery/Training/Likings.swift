@@ -2,7 +2,7 @@
 // of the profiles whose epochs have changed.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

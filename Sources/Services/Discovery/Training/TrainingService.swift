@@ -3,8 +3,8 @@
 // lease meanwhile publishes nothing. Without a quorum every node goes on with what it has.
 
 import Base
-import Query
 import Recommend
+import Sessions
 import Titles
 import Web
 import World

@@ -1,7 +1,7 @@
 // One playback in a node's memory, and which of its facts are not stored yet.
 
 import Base
-import Query
+import Sessions
 import Titles
 
 /// Loop-bound.

@@ -1,7 +1,7 @@
 // Which titles a profile played on which day, for counting distinct viewers. It is the reports' only personal data.
 
 import Base
-import Query
+import Sessions
 import Web
 
 struct AudienceRow: APIObject {

@@ -1,7 +1,7 @@
 // Decides when a month is counted: when somebody asks and its report is stale, and once when it has closed.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 // is published by its last write, so one that is interrupted or repeated does no harm.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -1,7 +1,7 @@
 // Takes what a device has played of its downloads. It reports a running total, so the largest one counts.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

@@ -2,7 +2,7 @@
 // rows for a playback with events, and one more every five minutes for one with positions only.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

@@ -1,7 +1,7 @@
 // Counted months, as pages of JSON. A final report is kept for good, and any other for a day.
 
 import Base
-import Query
+import Sessions
 import Web
 
 struct ReportHeader: APIObject {

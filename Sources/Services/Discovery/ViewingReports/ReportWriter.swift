@@ -1,6 +1,6 @@
 // Cuts a count's rows into pages as they come, and publishes the count once all are stored.
 
-import Query
+import Sessions
 
 /// Loop-bound.
 struct ReportWriter {

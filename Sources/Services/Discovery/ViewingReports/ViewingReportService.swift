@@ -1,7 +1,7 @@
 // Monthly reports of viewing, by which licensors are paid (Cluster/docs/reports.md).
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 import World

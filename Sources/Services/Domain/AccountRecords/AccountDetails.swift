@@ -1,7 +1,7 @@
 // What is known of an account beyond the fixed columns of `users`.
 
 import Base
-import Query
+import Sessions
 import Web
 
 public struct AccountDetails {

@@ -2,7 +2,7 @@
 // change goes by what was read, and is made only if nothing has changed since.
 
 import Base
-import Query
+import Sessions
 import Viewers
 import Web
 import World

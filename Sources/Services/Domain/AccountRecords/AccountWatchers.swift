@@ -4,7 +4,7 @@
 // at QUORUM, so either the node reads the change, or the change finds the node and leaves a notice in its inbox.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -7,7 +7,7 @@
 // list since before the token was issued.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,6 +1,6 @@
 // The files that `BrandRecord` names. A file is written once, under a new name, before the record names it.
 
-import Query
+import Sessions
 import Web
 
 public struct BrandFiles {

@@ -1,7 +1,7 @@
 // A JSON document that staff change now and then, and that every node keeps in memory.
 
 import Base
-import Query
+import Sessions
 import Web
 
 public enum SettingsTable {

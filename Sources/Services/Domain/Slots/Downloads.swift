@@ -4,7 +4,7 @@
 
 import AccountRecords
 import Base
-import Query
+import Sessions
 import World
 
 /// The part of `Downloads` that playback uses, and that its tests replace.

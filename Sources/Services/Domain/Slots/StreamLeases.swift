@@ -8,7 +8,7 @@
 import AccountRecords
 import Base
 import Crypto
-import Query
+import Sessions
 import Web
 import World
 

@@ -10,7 +10,7 @@
 import AccountRecords
 import Base
 import Media
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

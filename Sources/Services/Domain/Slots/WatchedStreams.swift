@@ -5,7 +5,7 @@
 
 import AccountRecords
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

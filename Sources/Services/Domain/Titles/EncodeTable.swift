@@ -1,7 +1,7 @@
 // The table of published encodes. Encoding owns it; the services that offer and play titles read it.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// Each property throws unless the read has selected its column.

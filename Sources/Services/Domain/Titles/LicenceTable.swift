@@ -1,7 +1,7 @@
 // The table of titles' rights. Licensing owns it; the catalogue and playback read it.
 
 import Base
-import Query
+import Sessions
 import Web
 
 public enum LicenceTable {

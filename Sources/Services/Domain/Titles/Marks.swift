@@ -5,7 +5,7 @@
 // what was added since, each title once.
 
 import Base
-import Query
+import Sessions
 import Web
 
 public enum Thumb: String, APIValue, CaseIterable, Sendable { case up, down }

@@ -2,7 +2,7 @@
 // still has that position.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -4,7 +4,7 @@
 // of that version for a second. A take-down changes the version and outwaits that second before it is acknowledged.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

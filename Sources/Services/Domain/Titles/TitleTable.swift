@@ -1,7 +1,7 @@
 // The core tables of titles and episodes. Catalog owns them, and completes a title with its publication state.
 
 import Base
-import Query
+import Sessions
 import Web
 
 public enum TitleTable {

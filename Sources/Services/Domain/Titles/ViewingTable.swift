@@ -1,7 +1,7 @@
 // The tables of bookmarks and viewing history. Playback owns them; the home page and training read them.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// A bookmark, or a row of the history. Each property throws unless the read has selected its column.

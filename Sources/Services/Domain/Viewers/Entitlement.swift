@@ -4,7 +4,7 @@
 // up once apply for as long as the cell keeps its write time. A stream stores both, and heartbeats compare the time.
 
 import Base
-import Query
+import Sessions
 
 public struct Entitlement: Equatable, Sendable {
   public let limits: PlanLimits

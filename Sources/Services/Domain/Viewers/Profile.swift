@@ -1,7 +1,7 @@
 // Whom a request is for. All that its route wants to know of a profile is read in one round trip.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

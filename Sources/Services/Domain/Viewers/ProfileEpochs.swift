@@ -2,7 +2,7 @@
 // what it has cached is still true. Each writer has a cell of its own, so no clock hides another's change.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

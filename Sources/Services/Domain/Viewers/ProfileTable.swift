@@ -1,7 +1,7 @@
 // The tables of profiles and their PINs. Accounts owns them, and `ProfileReader` reads them.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// Each property throws unless the read has selected its column.

@@ -1,7 +1,7 @@
 // The table of users. Accounts owns it, and other services read it.
 
 import Base
-import Query
+import Sessions
 import Web
 
 /// Each property throws unless the read has selected its column.

@@ -4,8 +4,8 @@
 import Base
 import Data
 import Metadata
-import Query
 import Ring
+import Sessions
 
 public struct SchemaScript: Sendable {
   /// What the comment of a table begins with while it is being restored.

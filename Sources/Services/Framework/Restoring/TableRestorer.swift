@@ -7,7 +7,7 @@ import Base
 import Codec
 import Data
 import Metadata
-import Query
+import Sessions
 import Web
 import World
 

@@ -3,7 +3,7 @@
 
 import Base
 import HTTP
-import Query
+import Sessions
 import World
 
 extension AdmittedRequest {

@@ -7,7 +7,7 @@
 import Base
 import Crypto
 import HTTP
-import Query
+import Sessions
 
 /// Whose request it is. Only the frame makes one.
 public struct Account: Equatable, Sendable {

@@ -2,7 +2,7 @@
 // seconds.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

@@ -1,7 +1,7 @@
 // A job's leases on the partitions of one table, which has the columns that `Leases` needs.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

@@ -1,7 +1,7 @@
 // Which background jobs operators have paused. A pause holds on every node, and through restarts.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

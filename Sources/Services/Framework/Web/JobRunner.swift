@@ -1,6 +1,6 @@
 // Runs a node's background jobs. Every outcome goes to `World.jobs`, which logs failures and feeds the metrics.
 
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

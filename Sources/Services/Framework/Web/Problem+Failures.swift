@@ -2,7 +2,7 @@
 // from below the services.
 
 import HTTP
-import Query
+import Sessions
 import World
 
 /// A failure with words for clients.

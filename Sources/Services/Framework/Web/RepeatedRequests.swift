@@ -8,7 +8,7 @@
 import Base
 import Crypto
 import HTTP
-import Query
+import Sessions
 import World
 
 /// How what a request makes is named: when it comes again, the same.

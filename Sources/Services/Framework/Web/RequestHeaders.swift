@@ -2,7 +2,7 @@
 
 import Base
 import HTTP
-import Query
+import Sessions
 
 /// The trace that a request is part of (W3C Trace Context).
 struct TraceParent: Equatable {

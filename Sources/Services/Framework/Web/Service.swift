@@ -2,7 +2,7 @@
 // and erasure. Platform/Modules.swift lists them all; the node knows only this interface.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Somebody with an account, and those who watch with it.

@@ -1,7 +1,7 @@
 // A table of a service. It is declared in the file of its accessor, the only place whose CQL may name it (`Tools/tidy`
 // checks that), and listed in the `tables` of the service that owns it.
 
-import Query
+import Sessions
 import World
 
 public struct ServiceTable: Sendable {

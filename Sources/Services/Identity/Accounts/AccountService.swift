@@ -6,7 +6,7 @@ import Base
 import Branding
 import Crypto
 import Emails
-import Query
+import Sessions
 import Slots
 import Viewers
 import Web

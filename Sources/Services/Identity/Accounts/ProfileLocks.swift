@@ -4,7 +4,7 @@
 // A PIN keeps children out, and nobody who can read the store: of four digits the hash tells in less than an hour.
 
 import Base
-import Query
+import Sessions
 import Viewers
 import Web
 import World

@@ -1,7 +1,7 @@
 // The members of staff in the store, and whether a token is still its member's.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

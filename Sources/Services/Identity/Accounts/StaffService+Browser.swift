@@ -7,7 +7,7 @@
 
 import Base
 import Crypto
-import Query
+import Sessions
 import Web
 
 struct StaffSession: APIObject {

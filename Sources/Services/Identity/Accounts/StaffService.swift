@@ -4,7 +4,7 @@
 
 import Base
 import Crypto
-import Query
+import Sessions
 import Web
 import World
 

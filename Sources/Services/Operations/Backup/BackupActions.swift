@@ -2,8 +2,8 @@
 
 import Archive
 import Base
-import Query
 import Restoring
+import Sessions
 import Web
 
 /// Loop-bound.

@@ -5,9 +5,9 @@ import Base
 import Crypto
 import Data
 import Metadata
-import Query
 import Restoring
 import Ring
+import Sessions
 import Web
 import World
 

@@ -2,7 +2,7 @@
 
 import Archive
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -4,7 +4,7 @@ import Archive
 import Base
 import Data
 import Metadata
-import Query
+import Sessions
 import Web
 import World
 

@@ -5,9 +5,9 @@ import Archive
 import Base
 import Data
 import Metadata
-import Query
 import Restoring
 import Ring
+import Sessions
 import Web
 import World
 

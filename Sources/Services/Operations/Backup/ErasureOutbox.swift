@@ -3,7 +3,7 @@
 
 import Archive
 import Base
-import Query
+import Sessions
 import Web
 import World
 

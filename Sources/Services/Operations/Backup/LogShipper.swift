@@ -4,8 +4,8 @@ import Archive
 import Base
 import Data
 import Metadata
-import Query
 import Ring
+import Sessions
 import Web
 import World
 

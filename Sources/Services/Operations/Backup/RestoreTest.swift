@@ -8,8 +8,8 @@ import Archive
 import Base
 import Data
 import Metadata
-import Query
 import Restoring
+import Sessions
 import World
 
 /// Loop-bound.

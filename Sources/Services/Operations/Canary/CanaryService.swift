@@ -2,7 +2,7 @@
 // The counts are in memory and begin anew with the process; a node that is down is for Prometheus to notice.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,7 +1,7 @@
 // Probes of the store. A node has one row in each of two tables, with a number that only rises.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -4,7 +4,7 @@
 import Base
 import Crypto
 import HTTP
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

@@ -3,7 +3,7 @@
 
 import Base
 import Media
-import Query
+import Sessions
 import Web
 import World
 

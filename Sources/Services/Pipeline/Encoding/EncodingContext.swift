@@ -4,7 +4,7 @@ import Base
 import KeyServer
 import Media
 import MediaStore
-import Query
+import Sessions
 import Web
 import World
 

@@ -1,7 +1,7 @@
 // What a client is told when a job cannot be made or read.
 
 import Media
-import Query
+import Sessions
 import Web
 
 public enum EncodingFailure: Error, Equatable, Sendable {

@@ -7,7 +7,7 @@ import Base
 import KeyServer
 import Media
 import MediaStore
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -2,7 +2,7 @@
 // come in pages, and the finished tasks at the front are read only once a minute.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

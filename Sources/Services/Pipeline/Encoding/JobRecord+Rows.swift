@@ -2,7 +2,7 @@
 
 import Base
 import Media
-import Query
+import Sessions
 import Web
 
 extension JobRecord {

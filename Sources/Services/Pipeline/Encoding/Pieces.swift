@@ -6,7 +6,7 @@ import Base
 import Crypto
 import Media
 import MediaStore
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

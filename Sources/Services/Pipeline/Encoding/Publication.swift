@@ -2,8 +2,8 @@
 
 import Base
 import Media
-import Query
 import Report
+import Sessions
 import Titles
 import Web
 

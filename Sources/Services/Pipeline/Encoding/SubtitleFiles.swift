@@ -2,7 +2,7 @@
 // costs no encode; they stay in the store. A published title gets them at once, and every later encode has them.
 
 import Media
-import Query
+import Sessions
 import Subtitles
 import Web
 import World

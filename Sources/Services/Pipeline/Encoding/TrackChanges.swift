@@ -4,7 +4,7 @@
 
 import Base
 import Media
-import Query
+import Sessions
 import Titles
 import Web
 import World

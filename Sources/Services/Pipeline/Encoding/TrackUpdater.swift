@@ -7,7 +7,7 @@
 import Base
 import Media
 import MediaStore
-import Query
+import Sessions
 import Subtitles
 import Titles
 import Web

@@ -8,7 +8,7 @@
 import Base
 import Media
 import MediaStore
-import Query
+import Sessions
 import Web
 import World
 

@@ -3,7 +3,7 @@
 // so a clip goes only when all open jobs could be read, of all replicas: it does not come back.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

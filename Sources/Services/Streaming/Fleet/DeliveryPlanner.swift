@@ -5,7 +5,7 @@
 import Base
 import EdgeAPI
 import MediaStore
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -6,7 +6,7 @@ import EdgeAPI
 import Media
 import MediaStore
 import Placement
-import Query
+import Sessions
 import Titles
 import Web
 import World

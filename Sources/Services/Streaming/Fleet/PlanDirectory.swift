@@ -3,7 +3,7 @@
 import Base
 import EdgeAPI
 import Placement
-import Query
+import Sessions
 import Web
 import World
 

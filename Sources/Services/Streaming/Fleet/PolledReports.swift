@@ -2,7 +2,7 @@
 
 import Base
 import EdgeAPI
-import Query
+import Sessions
 import Web
 import World
 

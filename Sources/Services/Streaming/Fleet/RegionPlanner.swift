@@ -4,7 +4,7 @@
 import Base
 import EdgeAPI
 import Placement
-import Query
+import Sessions
 import Titles
 import Web
 import World

@@ -1,7 +1,7 @@
 // A node's copy of the registry of edges, and the changes that operators make through this node.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -3,7 +3,7 @@
 
 import Base
 import EdgeAPI
-import Query
+import Sessions
 import Web
 
 struct DatedReport {

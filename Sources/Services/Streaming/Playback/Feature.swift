@@ -1,7 +1,7 @@
 // What is played when a title is asked for: a film, the episode that is named, or the one at which the profile is.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import World

@@ -1,7 +1,7 @@
 // Who was let play what, and who was not, and why: support people answer by it.
 
 import Base
-import Query
+import Sessions
 import Viewers
 import Web
 import World

@@ -1,7 +1,7 @@
 // What a profile has watched, as it looks through it and takes titles out.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

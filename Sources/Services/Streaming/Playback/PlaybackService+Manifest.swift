@@ -5,7 +5,7 @@
 import AccountRecords
 import Base
 import Media
-import Query
+import Sessions
 import Titles
 import Viewers
 import Web

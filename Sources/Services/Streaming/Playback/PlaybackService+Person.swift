@@ -1,7 +1,7 @@
 // What is known of who watches: shown to him, and deleted with his account.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Web
 

@@ -7,7 +7,7 @@
 // bookmark that stands, since another node's clock may be ahead.
 
 import Base
-import Query
+import Sessions
 import Titles
 import Viewers
 import World

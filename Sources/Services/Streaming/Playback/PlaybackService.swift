@@ -7,7 +7,7 @@
 
 import Base
 import Media
-import Query
+import Sessions
 import Slots
 import Titles
 import Viewers

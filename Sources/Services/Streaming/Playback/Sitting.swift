@@ -1,7 +1,7 @@
 // A player's reports, one after the other, as the node that takes them remembers them.
 
 import Base
-import Query
+import Sessions
 import Titles
 
 struct Sitting {

@@ -8,6 +8,7 @@ import Data
 import Metadata
 import Peers
 import Ring
+import Sessions
 
 /// Loop-bound.
 final class CounterUpdater {

@@ -5,6 +5,7 @@ import Base
 import CQL
 import Data
 import Metadata
+import Sessions
 
 /// Loop-bound.
 final class DefinitionRunner {

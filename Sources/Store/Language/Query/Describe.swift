@@ -7,6 +7,7 @@ import CQL
 import Data
 import Metadata
 import Ring
+import Sessions
 
 struct Description {
   struct Element {

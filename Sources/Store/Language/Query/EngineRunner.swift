@@ -5,6 +5,7 @@ import Access
 import Base
 import CQL
 import Data
+import Sessions
 
 /// Loop-bound.
 public final class EngineRunner: StatementRunner {
@@ -62,5 +63,30 @@ public final class EngineRunner: StatementRunner {
     bound.reserveCapacity(values.count)
     for (value, variable) in zip(values, variables) { bound.append(try value.bound(as: variable.type)) }
     return bound
+  }
+}
+
+extension Rows {
+  init(_ result: QueryResult) {
+    guard case .rows(let rows) = result.body else {
+      self = .none
+      return
+    }
+    var values: [[UInt8]?] = []
+    values.reserveCapacity(rows.rowCount * rows.columns.count)
+    let isWhole = rows.cells.bytes.withReader { (reader: inout ByteReader) -> Bool in
+      for _ in 0..<(rows.rowCount * rows.columns.count) {
+        guard let length = try? reader.int32() else { return false }
+        guard length >= 0 else {
+          values.append(nil)
+          continue
+        }
+        guard let bytes = try? reader.bytes(Int(length)) else { return false }
+        values.append(bytes)
+      }
+      return reader.isAtEnd
+    }
+    precondition(isWhole, "a result's cells do not match \(rows.rowCount) rows of \(rows.columns.count) columns")
+    self.init(columns: rows.columns, values: values, count: rows.rowCount, pagingState: rows.pagingState)
   }
 }

@@ -11,6 +11,7 @@ import Base
 import Crypto
 import Data
 import Ring
+import Sessions
 
 /// Makes and recognises seals; the same for one statement's pages on every node.
 struct PagingSeal {

@@ -5,6 +5,7 @@ import Base
 import CQL
 import Crypto
 import Data
+import Sessions
 
 public final class PreparedStatement: Sendable {
   /// 16 bytes out of keyspace and text: the same on every node, so that a driver may prepare on one and run on another.

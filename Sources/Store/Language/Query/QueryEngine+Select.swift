@@ -6,6 +6,7 @@ import CQL
 import Coordinator
 import Data
 import Ring
+import Sessions
 
 extension QueryEngine {
   func run(

@@ -8,6 +8,7 @@ import CQL
 import Coordinator
 import Data
 import Ring
+import Sessions
 import World
 
 /// One statement of a BATCH frame.

@@ -11,6 +11,7 @@ import Data
 import Metadata
 import Peers
 import Ring
+import Sessions
 import World
 
 /// The way to the replicas.

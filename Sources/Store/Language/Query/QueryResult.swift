@@ -4,66 +4,9 @@ import Access
 import Base
 import CQL
 import Coordinator
-import Crypto
 import Data
 import Ring
-
-/// A column of a result, or a bind marker of a prepared statement.
-public struct ResultColumn: Hashable, Sendable {
-  public var keyspace: String
-  public var table: String
-  public var name: String
-  public var type: CQLType
-
-  public init(keyspace: String, table: String, name: String, type: CQLType) {
-    self.keyspace = keyspace
-    self.table = table
-    self.name = name
-    self.type = type
-  }
-}
-
-/// The columns of a result in order; shared by all results of a prepared statement.
-public final class ResultColumns: Sendable {
-  public let columns: [ResultColumn]
-  /// What v5 calls the result's metadata by: 16 bytes, equal for equal columns. Nil where nothing was prepared.
-  public let id: [UInt8]?
-  /// The statement that had other columns when it was first prepared: its clients up to v4 must prepare it again.
-  public let changedStatement: [UInt8]?
-  private let byName: [String: Int]
-  /// Whether many results have them.
-  public let isLasting: Bool
-
-  /// - Parameters:
-  ///   - isPrepared: the columns get an id.
-  ///   - isLasting: many results have them, though nothing was prepared.
-  public init(
-    _ columns: [ResultColumn], isPrepared: Bool = false, isLasting: Bool = false, changedStatement: [UInt8]? = nil
-  ) {
-    self.columns = columns
-    self.isLasting = isPrepared || isLasting
-    self.changedStatement = changedStatement
-    id = isPrepared ? Self.id(of: columns) : nil
-    byName = Dictionary(columns.enumerated().map { ($1.name, $0) }) { first, _ in first }
-  }
-
-  public static let none = ResultColumns([], isPrepared: true)
-
-  private static func id(of columns: [ResultColumn]) -> [UInt8] {
-    var writer = ByteWriter()
-    for column in columns {
-      for text in [column.keyspace, column.table, column.name, "\(column.type)"] { writer.lengthPrefixed(text) }
-      // A user-defined type keeps its name when its fields change.
-      if column.type.mentionsUserType { column.type.encode(to: &writer) }
-    }
-    return Array(SHA256.digest(writer.bytes)[..<16])
-  }
-
-  public var count: Int { columns.count }
-
-  /// The place of the first column of that name.
-  public func index(of name: String) -> Int? { byName[name] }
-}
+import Sessions
 
 /// Rows as they go into a frame.
 public struct ResultRows: Sendable {
@@ -80,32 +23,6 @@ public struct ResultRows: Sendable {
     self.rowCount = rowCount
     self.cells = cells
     self.pagingState = pagingState
-  }
-}
-
-/// What a change of the schema changed; drivers get the same as an event.
-public struct SchemaChangeEvent: Equatable, Sendable {
-  public enum Change: String, Sendable {
-    case created = "CREATED"
-    case updated = "UPDATED"
-    case dropped = "DROPPED"
-  }
-  public enum Target: String, Sendable {
-    case keyspace = "KEYSPACE"
-    case table = "TABLE"
-    case type = "TYPE"
-  }
-  public var change: Change
-  public var target: Target
-  public var keyspace: String
-  /// The table, view or type; empty where the target is a keyspace.
-  public var name: String
-
-  public init(change: Change, target: Target, keyspace: String, name: String = "") {
-    self.change = change
-    self.target = target
-    self.keyspace = keyspace
-    self.name = name
   }
 }
 

@@ -9,6 +9,7 @@
 
 import Base
 import Data
+import Sessions
 import World
 
 /// Who a result is for.

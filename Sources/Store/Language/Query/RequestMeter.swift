@@ -6,6 +6,7 @@ import Base
 import CQL
 import Coordinator
 import Data
+import Sessions
 import World
 
 /// What a statement does, and to which table: what its requests are counted by.

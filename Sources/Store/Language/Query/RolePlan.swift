@@ -5,6 +5,7 @@ import Access
 import Base
 import CQL
 import Data
+import Sessions
 
 struct RolePlan {
   enum Outcome {

@@ -4,6 +4,7 @@
 import Base
 import CQL
 import Data
+import Sessions
 
 struct RowOutput {
   private let request: SelectRequest

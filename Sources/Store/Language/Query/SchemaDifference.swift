@@ -2,6 +2,7 @@
 // its clients what changed, whichever node made the change.
 
 import Data
+import Sessions
 
 extension SchemaChangeEvent {
   /// In the order of names; a keyspace's own change before its tables'.

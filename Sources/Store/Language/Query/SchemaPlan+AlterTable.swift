@@ -3,6 +3,7 @@
 
 import CQL
 import Data
+import Sessions
 
 extension SchemaPlan {
   static func alter(_ statement: AlterTableStatement, _ context: Context) throws(QueryFailure) -> SchemaChange? {

@@ -2,6 +2,7 @@
 
 import CQL
 import Data
+import Sessions
 
 extension SchemaPlan {
   private static let classPrefix = "org.apache.cassandra.index."

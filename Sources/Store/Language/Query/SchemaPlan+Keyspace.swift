@@ -2,6 +2,7 @@
 
 import CQL
 import Data
+import Sessions
 
 extension SchemaPlan {
   static let maxReplicationFactor = 100

@@ -3,6 +3,7 @@
 import Base
 import CQL
 import Data
+import Sessions
 
 extension SchemaPlan {
   static func create(_ statement: CreateTableStatement, _ context: Context) throws(QueryFailure) -> SchemaChange? {

@@ -3,6 +3,7 @@
 import Access
 import CQL
 import Data
+import Sessions
 
 extension SchemaPlan {
   static func change(_ statement: TypeStatement, _ context: Context) throws(QueryFailure) -> SchemaChange? {

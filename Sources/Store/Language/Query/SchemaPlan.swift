@@ -5,6 +5,7 @@
 import Base
 import CQL
 import Data
+import Sessions
 
 enum SchemaPlan {
   /// What a plan needs to know besides the statement.

@@ -3,6 +3,7 @@
 
 import CQL
 import Data
+import Sessions
 
 /// What a schema lacks of what CREATE statements would make.
 public struct SchemaUpgrade: Equatable, Sendable {

@@ -6,6 +6,7 @@ import Coordinator
 import Data
 import Metadata
 import Ring
+import Sessions
 
 /// What an execution needs from outside. It is large, and several hold it: one object costs less than its copies.
 final class SelectRequest {

@@ -14,6 +14,7 @@ import Base
 import CQL
 import Coordinator
 import Data
+import Sessions
 import World
 
 final class SelectRun {

@@ -4,6 +4,7 @@ import Base
 import CQL
 import Data
 import Metadata
+import Sessions
 
 struct StatementCache {
   private let metadata: Metadata

@@ -3,6 +3,7 @@
 import Base
 import Data
 import Ring
+import Sessions
 
 extension SystemView {
   /// What a replica would answer, out of the computed rows.

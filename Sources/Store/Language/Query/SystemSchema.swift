@@ -6,6 +6,7 @@ import Base
 import CQL
 import Crypto
 import Data
+import Sessions
 
 /// What a node says it is.
 enum ServerIdentity {

@@ -4,6 +4,7 @@
 
 import CQL
 import Data
+import Sessions
 
 enum TableOptionCatalog {
   enum Kind { case text, boolean, int, double, map }

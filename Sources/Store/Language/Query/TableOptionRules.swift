@@ -4,6 +4,7 @@
 // Cassandra's rules, so that a schema that loads here loads there.
 
 import Coordinator
+import Sessions
 
 enum TableOptionRules {
   /// What a sub-option's value may be.

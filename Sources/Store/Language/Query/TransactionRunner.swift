@@ -7,6 +7,7 @@ import Coordinator
 import Data
 import Peers
 import Ring
+import Sessions
 
 extension ConditionalOrder {
   init(_ statements: [Statement], isBatch: Bool, _ options: QueryOptions) {

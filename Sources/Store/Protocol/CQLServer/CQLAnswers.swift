@@ -7,6 +7,7 @@ import Data
 import Frames
 import Query
 import Ring
+import Sessions
 
 extension ErrorMessage {
   init(_ failure: QueryFailure) {

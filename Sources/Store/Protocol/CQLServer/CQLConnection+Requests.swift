@@ -3,6 +3,7 @@
 import Base
 import Frames
 import Query
+import Sessions
 import World
 
 extension CQLConnection {

@@ -6,7 +6,7 @@
 // but drivers read that and forget it (Python's), so that is for who has prepared again and still names the old ones.
 
 import Frames
-import Query
+import Sessions
 
 extension CQLCore {
   /// More changed statements than this prepared on one connection are forgotten at once.

@@ -6,6 +6,7 @@ import Data
 import Frames
 import Query
 import Ring
+import Sessions
 import World
 
 /// What drivers that registered for it are told.

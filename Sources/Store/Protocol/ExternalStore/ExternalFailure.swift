@@ -1,7 +1,7 @@
 // Why the external store cannot be used. Clients are told only the cause; operators also get the details and a remedy.
 
 import Coordinator
-import Query
+import Sessions
 
 public enum ExternalFailure: Equatable, Sendable {
   /// With the node and what has happened.

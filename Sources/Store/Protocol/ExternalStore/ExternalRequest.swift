@@ -4,7 +4,7 @@
 
 import Base
 import Frames
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

@@ -5,8 +5,8 @@ import Access
 import Base
 import Data
 import Frames
-import Query
 import Ring
+import Sessions
 import World
 
 /// Loop-bound.

@@ -3,7 +3,7 @@
 import Base
 import Data
 import Frames
-import Query
+import Sessions
 
 /// Loop-bound.
 final class ExternalStatement {

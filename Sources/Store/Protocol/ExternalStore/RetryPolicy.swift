@@ -5,8 +5,8 @@
 
 import Coordinator
 import Frames
-import Query
 import Ring
+import Sessions
 
 enum RequestKind {
   case read

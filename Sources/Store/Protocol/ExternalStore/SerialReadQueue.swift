@@ -3,7 +3,7 @@
 // all of them have asked, so their results are linearizable.
 
 import Base
-import Query
+import Sessions
 import World
 
 /// Loop-bound.

@@ -9,6 +9,7 @@ import HTTP
 import Payments
 import Query
 import ServicesSchema
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

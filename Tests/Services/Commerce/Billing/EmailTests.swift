@@ -4,8 +4,8 @@ import Access
 import Base
 import Emails
 import Payments
-import Query
 import ServicesSchema
+import Sessions
 import TestWorld
 import Testing
 import World

@@ -7,6 +7,7 @@ import Testing
 
 @testable import Catalog
 @testable import Query
+@testable import Sessions
 
 /// Answers shared scans from another store.
 private final class OldPages: StatementRunner {

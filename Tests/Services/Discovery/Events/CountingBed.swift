@@ -6,6 +6,7 @@ import Coordinator
 import Crypto
 import Data
 import Query
+import Sessions
 import TestCompany
 import TestWeb
 import TestWorld

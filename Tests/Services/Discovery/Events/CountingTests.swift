@@ -2,8 +2,8 @@
 
 import Base
 import Coordinator
-import Query
 import Ring
+import Sessions
 import TestWorld
 import Testing
 import Titles

@@ -3,6 +3,7 @@
 import Base
 import Crypto
 import Query
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

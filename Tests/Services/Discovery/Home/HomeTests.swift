@@ -5,6 +5,7 @@ import Base
 import Branding
 import Query
 import Recommend
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -1,7 +1,7 @@
 // Lists and thumbs over the query engine.
 
 import Base
-import Query
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -1,8 +1,8 @@
 // From viewings in the store to the same recommender on every node.
 
 import Base
-import Query
 import Recommend
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -7,6 +7,7 @@ import HTTP
 import Media
 import Platform
 import Query
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -2,6 +2,7 @@
 
 import Base
 import Query
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

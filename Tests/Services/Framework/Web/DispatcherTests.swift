@@ -1,7 +1,7 @@
 import Base
 import Crypto
 import HTTP
-import Query
+import Sessions
 import TestWeb
 import TestWorld
 import Testing

@@ -1,7 +1,7 @@
 import Base
 import HTTP
-import Query
 import Ring
+import Sessions
 import TestWeb
 import TestWorld
 import Testing

@@ -10,6 +10,7 @@ import HTTP
 import Media
 import Query
 import ServicesSchema
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

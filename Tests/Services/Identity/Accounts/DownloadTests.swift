@@ -2,7 +2,7 @@
 
 import AccountRecords
 import Base
-import Query
+import Sessions
 import TestWeb
 import TestWorld
 import Testing

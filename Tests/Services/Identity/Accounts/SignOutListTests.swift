@@ -3,6 +3,7 @@
 import Access
 import Base
 import Query
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

@@ -2,6 +2,7 @@ import Base
 import Crypto
 import Query
 import ServicesSchema
+import Sessions
 import TestStore
 import TestWeb
 import TestWorld

@@ -6,6 +6,7 @@ import Base
 import MediaStore
 import Query
 import ServicesSchema
+import Sessions
 import TestStore
 import TestWorld
 import Web

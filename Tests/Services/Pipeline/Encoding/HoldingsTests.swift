@@ -4,7 +4,7 @@ import Base
 import Crypto
 import Media
 import MediaStore
-import Query
+import Sessions
 import TestWorld
 import Testing
 import World

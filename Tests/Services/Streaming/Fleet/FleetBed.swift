@@ -9,6 +9,7 @@ import Media
 import MediaStore
 import Query
 import Ring
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

@@ -6,7 +6,7 @@ import Crypto
 import Data
 import HTTP
 import Media
-import Query
+import Sessions
 import Slots
 import TestWeb
 import TestWorld

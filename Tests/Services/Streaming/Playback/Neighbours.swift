@@ -3,7 +3,7 @@
 import AccountRecords
 import Base
 import Media
-import Query
+import Sessions
 import Slots
 import TestCompany
 import TestWorld

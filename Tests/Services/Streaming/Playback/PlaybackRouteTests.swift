@@ -5,7 +5,7 @@ import Crypto
 import Data
 import HTTP
 import Media
-import Query
+import Sessions
 import TestWeb
 import TestWorld
 import Testing

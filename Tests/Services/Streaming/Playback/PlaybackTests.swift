@@ -4,7 +4,7 @@ import Base
 import Crypto
 import Data
 import Media
-import Query
+import Sessions
 import TestWeb
 import TestWorld
 import Testing

@@ -4,7 +4,7 @@ import Base
 import Crypto
 import HTTP
 import Media
-import Query
+import Sessions
 import TestCompany
 import TestStore
 import TestWeb

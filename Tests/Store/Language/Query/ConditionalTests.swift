@@ -3,7 +3,7 @@
 import Base
 import Coordinator
 import Data
-import Query
+import Sessions
 import TestStore
 import Testing
 

@@ -2,7 +2,7 @@
 
 import Base
 import Data
-import Query
+import Sessions
 import TestStore
 import Testing
 

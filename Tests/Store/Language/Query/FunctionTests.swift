@@ -1,5 +1,5 @@
 import Data
-import Query
+import Sessions
 import TestStore
 import Testing
 

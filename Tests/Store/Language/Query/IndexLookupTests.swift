@@ -6,6 +6,7 @@ import Data
 import Peers
 import Query
 import Ring
+import Sessions
 import TestStore
 import TestWorld
 import Testing

@@ -6,6 +6,7 @@ import TestStore
 import Testing
 
 @testable import Query
+@testable import Sessions
 
 @Suite struct ListTests {
   static func bed() -> TestBed {

@@ -5,6 +5,7 @@ import TestStore
 import Testing
 
 @testable import Query
+@testable import Sessions
 
 @Suite struct PagingTests {
   /// Every page size and every kind of statement: the pages together are the answer, and no page but the last is short.

@@ -9,6 +9,7 @@ import TestWorld
 import Testing
 
 @testable import Query
+@testable import Sessions
 
 @Suite struct ReadTimeoutTests {
   private static let timeout = QueryFailure.request(.readTimeout(.quorum, received: 1, required: 1, hasData: true))

@@ -1,6 +1,7 @@
 import Base
 import Data
 import Query
+import Sessions
 import TestStore
 import TestWorld
 import Testing

@@ -11,6 +11,7 @@ import Testing
 import World
 
 @testable import Query
+@testable import Sessions
 
 /// One number, which all nodes read with a delay.
 private final class CountingStore: StatementRunner {

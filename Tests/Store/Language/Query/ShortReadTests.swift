@@ -4,8 +4,8 @@
 import Base
 import Coordinator
 import Data
-import Query
 import Ring
+import Sessions
 import Storage
 import TestStore
 import Testing

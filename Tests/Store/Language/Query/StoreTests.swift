@@ -1,5 +1,5 @@
 import Base
-import Query
+import Sessions
 import Storage
 import TestStore
 import Testing

@@ -1,6 +1,6 @@
 import Base
 import Data
-import Query
+import Sessions
 import TestStore
 import Testing
 

@@ -1,4 +1,4 @@
-import Query
+import Sessions
 import TestStore
 import Testing
 

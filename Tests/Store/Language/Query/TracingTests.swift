@@ -2,6 +2,7 @@ import Access
 import Base
 import Data
 import Query
+import Sessions
 import TestStore
 import Testing
 

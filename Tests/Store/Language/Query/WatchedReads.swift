@@ -6,6 +6,7 @@ import Coordinator
 import Data
 import Query
 import Ring
+import Sessions
 import TestStore
 import TestWorld
 

@@ -3,6 +3,7 @@ import Base
 import CQL
 import Data
 import Query
+import Sessions
 import TestStore
 import TestWorld
 import Testing

@@ -4,7 +4,7 @@ import Access
 import Base
 import Data
 import Frames
-import Query
+import Sessions
 import Testing
 import World
 

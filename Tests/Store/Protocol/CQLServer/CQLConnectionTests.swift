@@ -2,8 +2,8 @@ import Base
 import Coordinator
 import Data
 import Frames
-import Query
 import Ring
+import Sessions
 import Testing
 import World
 

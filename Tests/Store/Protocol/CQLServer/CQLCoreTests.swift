@@ -3,7 +3,7 @@
 import Access
 import Data
 import Frames
-import Query
+import Sessions
 import Testing
 
 @testable import Base

@@ -3,7 +3,7 @@
 import Base
 import Data
 import Frames
-import Query
+import Sessions
 import TestWorld
 import Testing
 import World

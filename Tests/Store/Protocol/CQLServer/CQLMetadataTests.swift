@@ -3,8 +3,8 @@
 import Base
 import Data
 import Frames
-import Query
 import Ring
+import Sessions
 import Testing
 import World
 

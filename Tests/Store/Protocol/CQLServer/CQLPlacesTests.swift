@@ -2,7 +2,7 @@
 
 import Base
 import Frames
-import Query
+import Sessions
 import TestWorld
 import Testing
 import World

@@ -3,7 +3,7 @@
 import Access
 import Base
 import Data
-import Query
+import Sessions
 import TestWorld
 import Testing
 import World

@@ -1,8 +1,8 @@
 import Base
 import Coordinator
 import Frames
-import Query
 import Ring
+import Sessions
 import TestWorld
 import Testing
 import World

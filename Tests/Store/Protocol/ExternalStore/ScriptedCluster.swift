@@ -1,8 +1,8 @@
 import Base
 import Data
 import Frames
-import Query
 import Ring
+import Sessions
 import TestWorld
 import World
 

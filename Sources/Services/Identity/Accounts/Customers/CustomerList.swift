@@ -2,8 +2,8 @@
 
 import AccountRecords
 import Base
-import Query
 import Records
+import Sessions
 import Viewers
 import Web
 import World

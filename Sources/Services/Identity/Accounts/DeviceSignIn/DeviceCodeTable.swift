@@ -1,7 +1,7 @@
 // Stores the requests to sign in by code. Each is a partition that is read by its key and expires by its TTL.
 
 import Base
-import Query
+import Sessions
 import Web
 import World
 

@@ -4,7 +4,7 @@
 import AccountRecords
 import Base
 import Crypto
-import Query
+import Sessions
 import Viewers
 import Web
 import World

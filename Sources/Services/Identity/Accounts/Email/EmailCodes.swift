@@ -3,7 +3,7 @@
 import AccountRecords
 import Base
 import Crypto
-import Query
+import Sessions
 import Viewers
 import Web
 import World

@@ -1,6 +1,6 @@
 // Keeps clients from flooding a mailbox.
 
-import Query
+import Sessions
 import Web
 import World
 

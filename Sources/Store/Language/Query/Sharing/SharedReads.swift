@@ -13,6 +13,7 @@ import Base
 import Codec
 import Metadata
 import Peers
+import Sessions
 import World
 
 /// Loop-bound.

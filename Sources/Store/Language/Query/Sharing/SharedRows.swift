@@ -3,6 +3,7 @@
 import Base
 import Codec
 import Data
+import Sessions
 
 struct SharedRows {
   let rows: Rows

@@ -9,13 +9,12 @@ import Access
 import Base
 import Metadata
 import Peers
+import Sessions
 import World
 
 /// Loop-bound.
 public final class SharedScans: StatementRunner {
-  /// How long before it is asked for a page may have been read.
-  public static let maxAge = Duration.seconds(90)
-  /// The rest of `maxAge` is for the way down the tree.
+  /// The rest of `Sharing.maxPageAge` is for the way down the tree.
   private static let cacheTime = Duration.seconds(60)
   private static let fanOut = 8
   private static let maxCachedBytes = 32 << 20
@@ -65,7 +64,7 @@ public final class SharedScans: StatementRunner {
       isStoreExternal: isStoreExternal)
     let state = options.pagingState ?? []
     guard let key = statement.key, state.count <= SharedReadRequest.maxKeyBytes else { return readAlone() }
-    let notBefore = clock.now - Self.maxAge
+    let notBefore = clock.now - Sharing.maxPageAge
     get(SharedPageRequest(statement: key, pagingState: state), statement) { outcome in
       switch outcome {
       case .success(let page):

@@ -3,6 +3,7 @@
 import Base
 import Codec
 import Ring
+import Sessions
 
 /// Everything that decides a read's result. Reads with equal bytes are shared.
 struct SharedStatement: Equatable {

@@ -6,7 +6,7 @@ import Metadata
 
 extension SchemaChangeEvent {
   /// Nil for TRUNCATE, which leaves the schema as clients see it.
-  init?(_ change: SchemaChange) {
+  public init?(_ change: SchemaChange) {
     func event(_ kind: Change, _ target: Target, _ name: String = change.table) -> SchemaChangeEvent {
       SchemaChangeEvent(change: kind, target: target, keyspace: change.keyspace, name: name)
     }
@@ -35,7 +35,7 @@ extension SchemaOutcome {
 
 extension QueryFailure {
   /// Nil where nothing failed.
-  init?(_ outcome: SchemaOutcome, of change: SchemaChange) {
+  public init?(_ outcome: SchemaOutcome, of change: SchemaChange) {
     switch outcome {
     case .changed, .unchanged: return nil
     case .conflict(let conflict): self.init(conflict, of: change)
@@ -46,7 +46,7 @@ extension QueryFailure {
     }
   }
 
-  init(_ conflict: SchemaConflict, of change: SchemaChange) {
+  public init(_ conflict: SchemaConflict, of change: SchemaChange) {
     let column = conflict.column
     let table = "\(change.keyspace).\(change.table)"
     switch conflict.reason {
@@ -112,10 +112,10 @@ extension QueryFailure {
   }
 
   // What a table's definition is refused for as well.
-  static let staticWithoutClustering = QueryFailure.invalid(
+  public static let staticWithoutClustering = QueryFailure.invalid(
     "Static columns are only useful (and thus allowed) if the table has at least one clustering column")
-  static let countersMixed = QueryFailure.invalid("Cannot mix counter and non counter columns in the same table")
-  static let timeToLiveOfCounters = QueryFailure.invalid(
+  public static let countersMixed = QueryFailure.invalid("Cannot mix counter and non counter columns in the same table")
+  public static let timeToLiveOfCounters = QueryFailure.invalid(
     "Cannot set default_time_to_live on a table with counters")
 }
 

@@ -5,7 +5,7 @@ import Data
 extension CQLType {
   /// As `system_schema` and DESCRIBE write it: a tuple is always frozen, and says so; the parts of something frozen
   /// say it as well.
-  var schemaText: String {
+  public var schemaText: String {
     switch self {
     case .list(let element): "list<\(element.schemaText)>"
     case .set(let element): "set<\(element.schemaText)>"
@@ -14,7 +14,7 @@ extension CQLType {
     case .vector(let element, let dimension): "vector<\(element.schemaText), \(dimension)>"
     case .frozen(.tuple(let parts)): CQLType.tuple(parts).schemaText
     case .frozen(let inner): "frozen<\(inner.schemaText)>"
-    case .user(let type): CreateText.name(type.name)
+    case .user(let type): Identifier.text(type.name)
     default: description
     }
   }

@@ -3,7 +3,6 @@
 
 import Access
 import Base
-import CQL
 import Data
 import Ring
 import World
@@ -21,7 +20,7 @@ public struct SessionOptions {
   /// When nobody waits for it any more.
   public var deadline: Instant?
   /// Nil for a statement that is not shared with other nodes.
-  var sharing: Sharing?
+  public var sharing: Sharing?
 
   public init(
     consistency: Consistency = .localQuorum, pageSize: Int? = nil, pagingState: [UInt8]? = nil,
@@ -36,9 +35,12 @@ public struct SessionOptions {
   }
 }
 
-enum Sharing: Equatable, Sendable {
+public enum Sharing: Equatable, Sendable {
   case reads(maxAge: Duration)
   case scans
+
+  /// How old a page of a shared scan may be.
+  public static let maxPageAge = Duration.seconds(90)
 }
 
 /// What a session runs its statements on: the query engine, an external cluster, or a stand-in of a test.
@@ -86,7 +88,7 @@ public final class Session {
     Session(runner: runner, principal: principal, sharing: .reads(maxAge: maxAge))
   }
 
-  /// The same for scans that all nodes may begin at once. A page may be as old as `SharedScans.maxAge`.
+  /// The same for scans that all nodes may begin at once. A page may be as old as `Sharing.maxPageAge`.
   var sharingScans: Session { Session(runner: runner, principal: principal, sharing: .scans) }
 
   /// Runs one statement; `completion` is called once, on this loop.

@@ -1,11 +1,12 @@
 import Access
 import Base
+import Query
 import TestStore
 import TestWorld
 import Testing
 import World
 
-@testable import Query
+@testable import Sessions
 
 /// The query engine in the role of an external store.
 private final class ExternalEngine: StatementRunner {

@@ -45,29 +45,6 @@ public struct Rows: RandomAccessCollection, Sendable {
     }
     self.init(columns: ResultColumns(columns), values: values, count: rows.count, pagingState: nil)
   }
-
-  init(_ result: QueryResult) {
-    guard case .rows(let rows) = result.body else {
-      self = .none
-      return
-    }
-    var values: [[UInt8]?] = []
-    values.reserveCapacity(rows.rowCount * rows.columns.count)
-    let isWhole = rows.cells.bytes.withReader { (reader: inout ByteReader) -> Bool in
-      for _ in 0..<(rows.rowCount * rows.columns.count) {
-        guard let length = try? reader.int32() else { return false }
-        guard length >= 0 else {
-          values.append(nil)
-          continue
-        }
-        guard let bytes = try? reader.bytes(Int(length)) else { return false }
-        values.append(bytes)
-      }
-      return reader.isAtEnd
-    }
-    precondition(isWhole, "a result's cells do not match \(rows.rowCount) rows of \(rows.columns.count) columns")
-    self.init(columns: rows.columns, values: values, count: rows.rowCount, pagingState: rows.pagingState)
-  }
 }
 
 /// One row; values by name, see RowValue.swift.
@@ -81,5 +58,5 @@ public struct ResultRow: Sendable {
   }
 
   /// The serialized value; nil where the column is null.
-  func value(at index: Int) -> [UInt8]? { values[values.startIndex + index] }
+  public func value(at index: Int) -> [UInt8]? { values[values.startIndex + index] }
 }

@@ -1,7 +1,7 @@
 import Access
 import Base
-import Query
 import Ring
+import Sessions
 import TestWorld
 import Testing
 import World

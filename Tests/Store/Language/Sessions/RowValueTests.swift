@@ -1,6 +1,6 @@
 import Base
 import Data
-import Query
+import Sessions
 import Testing
 
 private enum Colour: String, RowValue { case red, green }

@@ -5,6 +5,7 @@ import Base
 import Coordinator
 import Query
 import Ring
+import Sessions
 import TestStore
 import TestWorld
 import Testing
