@@ -26,6 +26,7 @@ let coldWhenSimulating = [
   "Sources/Services/Pipeline/Encoding", "Sources/Services/Pipeline/Report", "Sources/Services/Pipeline/Subtitles",
   "Sources/Services/Domain/KeyServer", "Sources/Services/Domain/Media", "Sources/Services/Operations",
   "Sources/Store/Protocol/ExternalStore", "Sources/Services/Domain/AccountRecords", "Sources/Services/Domain/Slots",
+  "Sources/Commands",
 ]
 /// The modules that statements and heartbeats spend their time in. Their release build is profile-guided.
 let profiled: Set<String> = [
@@ -325,16 +326,72 @@ let modules: [Module] = [
       "ServicesSchema", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
     ], tests: ["Access"], exclude: ["seeds.txt"]),
   Module(
+    "Sources/Commands/LocalSystem", imports: ["Base", "CCommit", "Crypto", "Loop", "Text", "World"], system: ["Glibc"]),
+  Module(
+    "Sources/Commands/CLI", imports: ["Access", "Base", "Data", "LocalSystem", "Records", "Text"],
+    system: ["Glibc", "Synchronization"]),
+  Module(
+    "Sources/Commands/Connect",
+    imports: ["Base", "CLI", "Crypto", "Frames", "LocalSystem", "Loop", "Titles", "Web", "World"]),
+  Module(
+    "Sources/Commands/Configure",
+    imports: [
+      "Base", "CLI", "CYAML", "Crypto", "Data", "Edge", "EdgeAPI", "Encoding", "Home", "LocalSystem", "Loop", "Node",
+      "Platform", "Text", "Web", "World",
+    ]),
+  Module(
+    "Sources/Commands/Install",
+    imports: [
+      "Access", "Base", "CLI", "Canary", "Configure", "Data", "LocalSystem", "Media", "Node", "Sizing", "Web", "World",
+    ], system: ["Glibc"]),
+  Module(
+    "Sources/Commands/Operate",
+    imports: [
+      "Accounts", "Backup", "Base", "Branding", "CLI", "Canary", "Configure", "Connect", "Crypto", "Data", "Frames",
+      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Storage", "Web", "World",
+    ]),
+  Module(
+    "Sources/Commands/Serve",
+    imports: [
+      "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CJemalloc", "CLI", "Canary", "Configure",
+      "Connect", "Crypto", "Data", "EdgeAPI", "Encoding", "Fleet", "KeyServer", "Licensing", "LocalSystem", "Loop",
+      "Media", "MediaStore", "Node", "Operate", "Platform", "Storage", "Text", "Web", "World",
+    ], system: ["Glibc"]),
+  Module(
+    "Sources/Commands/Edges",
+    imports: [
+      "Base", "CLI", "Configure", "Connect", "Edge", "EdgeAPI", "Fleet", "LocalSystem", "Loop", "Placement", "Serve",
+      "Sizing", "Web", "World",
+    ], tests: nil),
+  Module(
+    "Sources/Commands/Nodetool",
+    imports: ["Base", "CLI", "Connect", "Data", "LocalSystem", "Node", "Operate", "Text", "Web", "World"],
+    system: ["Glibc"]),
+  Module(
+    "Sources/Commands/Publish",
+    imports: [
+      "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Connect", "Crypto", "Data", "Delivery", "Encoding",
+      "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Records", "Shots",
+      "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
+    ], system: ["Glibc"], tests: nil),
+  Module(
+    "Sources/Commands/Support",
+    imports: [
+      "Accounts", "Base", "Billing", "CLI", "Checkers", "Client", "Connect", "CustomerFiles", "Data", "Frames",
+      "Ledger", "LocalSystem", "Node", "Playback", "Records", "Ring", "Text", "Web", "World",
+    ]),
+  Module(
+    "Sources/Commands/Measure",
+    imports: [
+      "ABR", "Base", "CLI", "Configure", "Connect", "Crypto", "LocalSystem", "Loop", "Node", "Operate", "Recommend",
+      "Ring", "Search", "Serve", "Simulator", "Training", "Web", "Workloads", "World",
+    ], system: ["Glibc"]),
+  Module(
     "Sources/marquee",
     imports: [
-      "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CJemalloc", "CYAML", "Canary",
-      "Branding", "CustomerFiles", "Launch",
-      "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
-      "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
-      "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",
-      "Shots", "Simulator", "Sizing", "Storage", "Storefront", "Text", "Titles", "Training", "ViewingReports", "Web",
-      "Workloads", "World",
-    ], system: ["Glibc", "Synchronization"]),
+      "Base", "CLI", "Configure", "Connect", "Crypto", "Data", "Edges", "Install", "LocalSystem", "Measure", "Nodetool",
+      "Operate", "Publish", "Serve", "Support", "World",
+    ], system: ["Glibc"], tests: ["Encoding", "Node", "Web"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
     "Tests/TestStore",

@@ -1,15 +1,15 @@
 // The command line's entry: finds the command, checks its words, runs it. Errors are one sentence on standard error;
 // the exit status is 0, 1 for work that failed, 64 for words that make no sense (EX_USAGE of sysexits.h).
 
-import CCommit
+import CLI
 import Data
 import Glibc
+import LocalSystem
+import Nodetool
+import Serve
 
 @main
 struct Marquee {
-  static let version = "0.1.0"
-  /// What the binary was built from.
-  static var commit: String { unsafe String(cString: marquee_commit()) }
   private static let usageStatus: Int32 = 64
 
   static func main() {
@@ -20,22 +20,11 @@ struct Marquee {
     Console.reserveDescriptors()
     let words = Array(CommandLine.arguments.dropFirst())
     // A simulated run must be the same on every machine.
-    if words.first != "sim", let rules = systemZoneRules() { ZoneDatabase.install(rules) }
+    if words.first != "sim", let rules = Files.systemZoneRules() { ZoneDatabase.install(rules) }
     let status = NodetoolProgram.isNamed(by: CommandLine.arguments.first) ? NodetoolProgram.run(words) : run(words)
     guard let failure = Console.outputFailure else { exit(status) }
-    complain("the output is incomplete: \(failure)")
+    Console.complain("the output is incomplete: \(failure)")
     exit(max(status, 1))
-  }
-
-  /// Nil if tzdata is not installed, or is visibly damaged. The file has no checksum, but it ends with its links, and
-  /// a crash leaves it short or with blocks of zeros.
-  static func systemZoneRules(at path: String = "/usr/share/zoneinfo/tzdata.zi") -> [UInt8]? {
-    let newline = UInt8(ascii: "\n")
-    guard let rules = try? Files.read(path, maxBytes: 4 << 20), rules.last == newline,
-      let lastBreak = rules.dropLast().lastIndex(of: newline), rules[lastBreak...].starts(with: "\nL ".utf8),
-      unsafe strnlen(rules, rules.count) == rules.count
-    else { return nil }
-    return rules
   }
 
   /// Runs a command by its words and returns the exit status.
@@ -48,7 +37,7 @@ struct Marquee {
     if ["--help", "-h"].contains(first) { return help([]) }
     if first == "--version" { return run(["version"]) }
     guard let (command, rest) = Command.find(words) else {
-      complain(unknown(words))
+      Console.complain(unknown(words))
       return usageStatus
     }
     if rest.contains("--help") || rest.contains("-h") { return help(command.words) }
@@ -56,14 +45,14 @@ struct Marquee {
       let arguments = try Arguments.parse(rest, positions: command.positions, options: command.options)
       return try command.run(arguments)
     } catch let failure as UsageFailure {
-      complain("\(command.name): \(failure.message)")
-      complain("run `marquee help \(command.name)` for usage")
+      Console.complain("\(command.name): \(failure.message)")
+      Console.complain("run `marquee help \(command.name)` for usage")
       return usageStatus
     } catch let failure as CommandFailure {
-      complain("\(command.name): \(failure.message)")
+      Console.complain("\(command.name): \(failure.message)")
       return failure.status
     } catch {
-      complain("\(command.name): \(error)")
+      Console.complain("\(command.name): \(error)")
       return 1
     }
   }
@@ -77,7 +66,7 @@ struct Marquee {
       let wrong = given == name ? "\(name) requires a subcommand" : "unknown command \(given)"
       return "\(wrong); choose one of: \(group.map { $0.words[1] }.joined(separator: ", "))"
     }
-    if let answer = words.first.flatMap(Nodetool.answer) { return answer }
+    if let answer = words.first.flatMap(NodetoolEquivalents.answer) { return answer }
     let near = Command.all.map(\.name).min { distance($0, given) < distance($1, given) }
     let hint = near.map { distance($0, given) <= 2 ? " (did you mean \($0)?)" : "" } ?? ""
     return "unknown command \(words.first ?? "")\(hint); see `marquee help`"
@@ -93,15 +82,10 @@ struct Marquee {
     let words = words.flatMap { $0.split(separator: " ").map(String.init) }
     let commands = Command.all.filter { $0.words.starts(with: words) || $0.words == words }
     guard !commands.isEmpty else {
-      complain("help: \(unknown(words))")
+      Console.complain("help: \(unknown(words))")
       return usageStatus
     }
     Console.out(commands.map(\.usage).joined(separator: "\n"))
     return 0
-  }
-
-  /// One line on standard error.
-  static func complain(_ message: String) {
-    Console.error("marquee: \(message)\n")
   }
 }

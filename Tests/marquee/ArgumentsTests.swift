@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import CLI
+@testable import Nodetool
 @testable import marquee
 
 private let rules = [
@@ -69,15 +71,15 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
   }
 
   @Test func nodetoolsNamesLeadToCommandsThatExist() {
-    let names = Nodetool.rows.flatMap(\.names)
+    let names = NodetoolEquivalents.rows.flatMap(\.names)
     #expect(Set(names).count == names.count)
-    for row in Nodetool.rows where row.ours.hasPrefix("marquee ") {
+    for row in NodetoolEquivalents.rows where row.ours.hasPrefix("marquee ") {
       #expect(Command.find(row.ours.split(separator: " ").dropFirst().map(String.init)) != nil)
     }
   }
 
   @Test func listsFitATerminal() {
-    for text in [Help.overview, Help.all, Nodetool.text] + Command.all.map({ $0.usage }) {
+    for text in [Help.overview, Help.all, NodetoolEquivalents.text] + Command.all.map({ $0.usage }) {
       for line in text.split(separator: "\n") where !line.hasPrefix("usage: ") { #expect(line.count <= 80, "\(line)") }
     }
   }

@@ -6,7 +6,10 @@ import Testing
 import Web
 import World
 
-@testable import marquee
+@testable import CLI
+@testable import Configure
+@testable import LocalSystem
+@testable import Serve
 
 private func read(_ text: String) throws(ConfigurationFailure) -> ConfigurationFile {
   try ConfigurationReader.read(Array(text.utf8), path: "node.yaml")

@@ -234,13 +234,13 @@ TARGETS = {
     "yaml": {
         "about": "the configuration file",
         "files": [
-            "Sources/marquee/Configure/YAML.swift",
+            "Sources/Commands/Configure/YAML.swift",
         ],
         "decoders": [
-            "Sources/marquee/Configure/YAML.swift",
+            "Sources/Commands/Configure/YAML.swift",
         ],
         "trap": {
-            "file": "Sources/marquee/Configure/YAML.swift",
+            "file": "Sources/Commands/Configure/YAML.swift",
             "after": "let text = unsafe UnsafeBufferPointer(start: scalar.value, count: scalar.length)",
             "conditions": ["text.count == 4", "unsafe text[0] & 0xF == 0x4", "unsafe text[3] & 0xF == 0"],
         },

@@ -23,6 +23,7 @@ struct Ban {
 
 /// Where the nodes' own code stands.
 let nodeFolders = ["Sources/", "Cluster/Simulation/Simulator/", "Cluster/Simulation/TestWorld/"]
+let commandFolders = ["Sources/Commands/", "Sources/marquee/"]
 let allFolders = ["Sources/", "Cluster/", "Tests/", "Tools/"]
 
 /// Rooms on the path of a CQL request: bytes, core, directives; nothing suspends there.
@@ -47,14 +48,14 @@ let houseBans: [Ban] = [
     name: "print", patterns: [.text("print("), .text("debugPrint("), .text("dump(")],
     advice: "log through Base's Logger", folders: nodeFolders,
     // The command line has the next rule. A simulated run's log is for a person to read.
-    allowed: ["Sources/marquee/", "Cluster/Simulation/Simulator/SimulatedLog.swift"]),
+    allowed: commandFolders + ["Cluster/Simulation/Simulator/SimulatedLog.swift"]),
   Ban(
     name: "unescaped output",
     patterns: [
       "print(", "debugPrint(", "dump(", "puts(", "fputs(", "putchar(", "fwrite(", "vprintf(", "perror(", "stdout",
       "stderr", "write(STDOUT_FILENO", "write(STDERR_FILENO",
     ].map(Ban.Pattern.text),
-    advice: "write through Console, which escapes control characters", folders: ["Sources/marquee/"]),
+    advice: "write through Console, which escapes control characters", folders: commandFolders),
   Ban(
     name: "a task of Dispatch's pool",
     patterns: [.text("Task {"), .text("Task{"), .text("Task("), .text("Task.detached")],

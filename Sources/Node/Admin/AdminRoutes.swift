@@ -21,7 +21,7 @@ struct AdminRoutes {
       host.repairs.routes + host.compactions.routes + controls.routes + TableRoutes(node: node).routes
       + IndexRoutes(node: node).routes + SnapshotRoutes(node: node).routes + [reporter.route]
     for route in departures + UpgradeRoutes(node: node).routes + maintenance { table.add(route) }
-    table.addDocument(version: NodeServices.version, listener: .admin)
+    table.addDocument(version: Release.version, listener: .admin)
     return table
   }
 

@@ -17,7 +17,6 @@ import World
 public final class NodeServices {
   /// Connections that are still busy get so long when the node stops.
   private static let drainTimeout = Duration.seconds(5)
-  static let version = "0.1.0"
 
   private let node: Node
   private let host: NodeHost
@@ -66,7 +65,7 @@ public final class NodeServices {
     }
     let trouble = { [unowned node] in node.trouble }
     api = listener(
-      .api, NodeRoutes.api(services, more: [readiness.route], version: Self.version, trouble: trouble),
+      .api, NodeRoutes.api(services, more: [readiness.route], version: Release.version, trouble: trouble),
       maxConnections: configuration.limits.httpConnections)
     host.assembled = (services, api.dispatcher)
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)

@@ -119,7 +119,7 @@ final class FigureService: Service {
   private func ownFigures(_ query: FigureQuery) -> ClusterFigures {
     let snapshot = node.metadata.snapshot
     var line = ClusterFigures.NodeLine(address: snapshot.local.address)
-    line.version = "\(NodeServices.version), level \(node.peers.supportedLevel.number)"
+    line.version = "\(Release.version), level \(node.peers.supportedLevel.number)"
     line.uptimeSeconds = node.world.clock.now.microseconds(since: started) / 1_000_000
     line.freeBytes = Int64(clamping: node.store.shape().freeBytes)
     line.work = host.work

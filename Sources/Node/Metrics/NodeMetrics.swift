@@ -27,7 +27,7 @@ struct NodeMetrics {
 
   var text: String {
     var lines = MetricLines()
-    lines.info("build_info", "Always 1; the label gives the version.", ["version": NodeServices.version])
+    lines.info("build_info", "Always 1; the label gives the version.", ["version": Release.version])
     if let process = process() { lines.process(process) }
     requests(&lines)
     coordinator(&lines)

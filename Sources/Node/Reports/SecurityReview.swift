@@ -1,5 +1,5 @@
 // What a stranger could do to a node as it is configured: the admin endpoint tells it under `/security`, `marquee
-// doctor` lays it out. Cluster/docs/security.md, "Listeners", says what each listener lets in.
+// doctor` lays it out. Cluster/docs/threat-model.md, "Listeners", says what each listener lets in.
 
 import Base
 import Web

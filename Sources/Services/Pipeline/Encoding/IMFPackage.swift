@@ -4,6 +4,7 @@
 import Base
 import Crypto
 import Media
+import World
 import XML
 
 public struct IMFPackage: Sendable {

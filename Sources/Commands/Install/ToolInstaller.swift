@@ -1,0 +1,131 @@
+// `marquee tools install`. The tools are collected and checked in a staging folder, and moved into place only when all
+// three are good.
+
+import CLI
+import Glibc
+import LocalSystem
+import Media
+import World
+
+struct ToolInstaller {
+  struct DiskFull: Error {}
+
+  static let maxProgramBytes = 1 << 30
+
+  private let target: String
+  /// The folder given with `--from`; nil downloads the tools.
+  private let source: String?
+  private let checksHashes: Bool
+  private var parent: String { Files.folder(of: target) }
+  private var staging: String { "\(target).partial" }
+
+  init(source: String?, isUnpinned: Bool) throws {
+    if source == nil, isUnpinned { throw UsageFailure(message: "--unpinned needs --from DIR") }
+    guard source != nil || ToolPin.fitsThisMachine else {
+      throw CommandFailure(
+        "the pinned tools are for x86-64. Put builds for this machine into a folder, and use --from DIR.")
+    }
+    guard let target = ToolLocator.installFolder else {
+      throw CommandFailure("there is no folder to install into. Set HOME or XDG_DATA_HOME.")
+    }
+    self.target = target
+    self.source = source
+    checksHashes = ToolPin.fitsThisMachine && !isUnpinned
+  }
+
+  func run() throws {
+    if let source, let missing = ToolPin.all.first(where: { (try? Files.size("\(source)/\($0.name)")) == nil }) {
+      throw CommandFailure(
+        "\(source) has no file named \(missing.name). --from needs a folder with ffmpeg, ffprobe and packager.")
+    }
+    if source == nil, ToolPin.all.allSatisfy(isInstalled) {
+      Console.line("ffmpeg, ffprobe and packager are already installed in \(target)")
+    } else {
+      try installOrExplain()
+      Console.line("Installed ffmpeg, ffprobe and packager in \(target)")
+      Console.line("Restart any running nodes to use them.")
+    }
+    for pin in ToolPin.all {
+      let found = ToolLocator.path("", pin.name)
+      guard found != "\(target)/\(pin.name)" else { continue }
+      Console.complain("warning: \(found) is found first. Remove it to use the installed \(pin.name).")
+    }
+  }
+
+  private func isInstalled(_ pin: ToolPin) -> Bool {
+    (try? Files.sha256("\(target)/\(pin.name)", maxBytes: Self.maxProgramBytes)) == pin.sha256
+  }
+
+  private func installOrExplain() throws {
+    let full = CommandFailure("the disk of \(parent) is full. Free 600 MB there, and try again.")
+    do {
+      try ProgramRunner.with(install)
+    } catch is DiskFull {
+      throw full
+    } catch let failure as FileFailure {
+      if [ENOSPC, EDQUOT].contains(failure.number) { throw full }
+      throw CommandFailure("\(failure). Check that path and its permissions, and try again.")
+    }
+  }
+
+  private func install(_ runner: ProgramRunner) async throws {
+    // Nodes may run as another user than the one who installs.
+    umask(0o022)
+    try Files.makeFolders(parent)
+    let lock = try FileLock(parent)
+    defer { lock.release() }
+    // A killed run may have left it.
+    Files.removeFolder(staging)
+    defer { Files.removeFolder(staging) }
+    let programs = "\(staging)/tools"
+    let download = ToolDownload(runner: runner, folder: "\(staging)/download")
+    for folder in [programs, download.folder] { try Files.makeFolders(folder) }
+    for pin in ToolPin.all {
+      let origin = if let source { "\(source)/\(pin.name)" } else { try await download.fetch(pin) }
+      let program = "\(programs)/\(pin.name)"
+      try Files.copyProgram(origin, to: program, maxBytes: Self.maxProgramBytes)
+      if source == nil { Files.remove(origin) }
+      if checksHashes { try checkHash(of: program, pin) }
+      try await checkThatItRuns(program, pin, runner)
+    }
+    guard Files.exists(target) else { return try Files.move(programs, to: target) }
+    // File by file, so that a running node never finds one missing.
+    for pin in ToolPin.all { try Files.move("\(programs)/\(pin.name)", to: "\(target)/\(pin.name)") }
+  }
+
+  private func checkHash(of program: String, _ pin: ToolPin) throws {
+    let found = try Files.sha256(program, maxBytes: Self.maxProgramBytes)
+    guard found != pin.sha256 else { return }
+    throw CommandFailure(
+      "\(origin(of: pin)) has SHA-256 \(found), but the pinned one is \(pin.sha256). "
+        + "Copy the pinned tools from another machine and use --from DIR, or add --unpinned for your own builds.")
+  }
+
+  /// Runs it as a node does, under Landlock.
+  private func checkThatItRuns(_ program: String, _ pin: ToolPin, _ runner: ProgramRunner) async throws {
+    func refusal(because cause: String) -> String {
+      "\(origin(of: pin)) does not run as \(pin.name) here (\(cause)). Use a build for this architecture "
+        + "whose libraries are installed, and check that \(parent) is not mounted noexec."
+    }
+    func ask(_ options: String...) async throws -> ProgramRunner.Outcome {
+      let command = ProcessCommand(
+        arguments: [program] + options, limits: ProcessLimits(wallTime: .seconds(120)),
+        sandbox: MediaTools.sandbox(for: program, clip: program, directory: nil))
+      return try await runner.run(command, ifMissing: refusal(because: "it cannot be executed"))
+    }
+    let version = try await ask(pin.name == "packager" ? "--version" : "-version")
+    guard version.status.isSuccess, version.mentions("\(pin.name) version") else {
+      throw CommandFailure(refusal(because: version.lastLine))
+    }
+    guard pin.name == "ffmpeg" else { return }
+    for (list, feature) in [("-encoders", "libx264"), ("-filters", "libvmaf")] {
+      guard try await ask("-hide_banner", list).mentions(" \(feature) ") else {
+        throw CommandFailure("\(origin(of: pin)) lacks \(feature). Use a build configured with --enable-\(feature).")
+      }
+    }
+  }
+
+  private func origin(of pin: ToolPin) -> String {
+    source.map { "\($0)/\(pin.name)" } ?? "\(pin.name) of \(pin.requirement)"
+  }
+}

@@ -1,0 +1,89 @@
+// `marquee filter` and `marquee audit`: what operators do to clients' requests, and what they have changed.
+
+import Base
+import CLI
+import Connect
+import LocalSystem
+import Web
+import World
+
+extension Command {
+  public static var filterCommands: [Command] {
+    [
+      .remote(["filter", "list"], "Lists the active request filters.") { arguments in
+        let all = try operate(.get, "/filters", arguments, "the filters")
+        let filters = APIList<RequestFilter>(response: all).items
+        return CommandResult(all, lines: filters.isEmpty ? ["none"] : filters.map(FilterText.line))
+      },
+      .remote(
+        ["filter", "set"], "Blocks, delays, fails or mirrors client requests for a time.",
+        positions: ["NAME", "ACTION"],
+        options: [
+          OptionRule(
+            name: "--operation", value: "NAME", help: "An OpenAPI operation ID, such as videos (default: all)."),
+          OptionRule(name: "--subject", value: "ID", help: "Only this account's requests (default: all)."),
+          OptionRule(name: "--percent", value: "N", help: "The percentage of requests affected (default: 100)."),
+          OptionRule(name: "--ms", value: "N", help: "For delay: the delay in milliseconds."),
+          OptionRule(name: "--status", value: "N", help: "For fail: the HTTP status (default: 503)."),
+          OptionRule(name: "--to", value: "HOST:PORT", help: "For mirror: where to send the copies."),
+          OptionRule(name: "--seconds", value: "N", help: "How long the filter lasts (default: 3600)."),
+        ],
+        notes: "ACTION is block, delay, fail or mirror. Every node applies it within 5 seconds.", setFilter),
+      .remote(["filter", "remove"], "Removes a request filter.", positions: ["NAME"]) { arguments in
+        _ = try operate(.delete, "/filters/\(inPath(arguments.words[0]))", arguments, "the filter")
+        return CommandResult(.object(["removed": .string(arguments.words[0])]), "removed: \(arguments.words[0])")
+      },
+      .remote(
+        ["audit"], "Shows one day's audit trail of staff actions.",
+        options: [OptionRule(name: "--days-back", value: "N", help: "Which day: 0 is today (default), 1 is yesterday.")]
+      ) { arguments in
+        let path = "/audit?days_back=\(inPath(arguments.text("--days-back") ?? "0"))"
+        let trail = try operate(.get, path, arguments, "the audit trail")
+        let changes = APIList<AuditEntry>(response: trail).items
+        return CommandResult(trail, changes.isEmpty ? "nothing was changed" : FilterText.changes(changes))
+      },
+    ]
+  }
+
+  private static func setFilter(_ arguments: Arguments) throws -> CommandResult {
+    var members = [JSON.Member("action", .string(arguments.words[1]))]
+    for (option, name) in [("--operation", "operation"), ("--subject", "subject"), ("--to", "target")] {
+      if let text = arguments.text(option) { members.append(JSON.Member(name, .string(text))) }
+    }
+    for (option, name) in [
+      ("--percent", "percent"), ("--ms", "delay_ms"), ("--status", "status"), ("--seconds", "lasts_s"),
+    ] {
+      guard let text = arguments.text(option) else { continue }
+      guard let number = Int64(text) else { throw CommandFailure("\(option) must be a whole number, not \(text)") }
+      members.append(JSON.Member(name, .integer(number)))
+    }
+    for (action, option) in [("delay", "--ms"), ("mirror", "--to")]
+    where arguments.words[1] == action && arguments.text(option) == nil {
+      throw CommandFailure("\(action) requires \(option)")
+    }
+    let path = "/filters/\(inPath(arguments.words[0]))"
+    _ = try operate(.put, path, arguments, "the filter", body: .bytes(JSON.object(members).utf8))
+    return CommandResult(
+      JSON.object(["name": .string(arguments.words[0])]).adding(members),
+      "\(arguments.words[0]) takes effect on every node within 5 seconds")
+  }
+}
+
+enum FilterText {
+  /// Such as `slow  delay 200 ms  videos  10% of requests`.
+  static func line(_ filter: RequestFilter) -> String {
+    var action = filter.actionName
+    if let milliseconds = filter.delayMilliseconds { action += " \(milliseconds) ms" }
+    if let status = filter.status { action += " with \(status)" }
+    if let target = filter.target { action += " to \(target)" }
+    let whose = filter.subject.map { " of \($0)" } ?? ""
+    return "\(filter.name)  \(action)  \(filter.operation ?? "all")\(whose)  \(filter.percent)%"
+  }
+
+  static func changes(_ changes: [AuditEntry]) -> String {
+    let rows = changes.map {
+      [TextTable.time($0.atMilliseconds), "\($0.status)", $0.who, $0.operation, $0.about, $0.what ?? ""]
+    }
+    return TextTable.lines(rows).joined(separator: "\n")
+  }
+}

@@ -1,0 +1,93 @@
+// `marquee upgrade`: shows, holds and raises the cluster's feature level.
+
+import Base
+import CLI
+import Connect
+import LocalSystem
+import Node
+import Web
+import World
+
+extension Command {
+  private static let noLevels = "is not the admin port of an upgraded node; choose one with --node"
+
+  public static var upgradeCommands: [Command] {
+    [
+      .remote(["upgrade", "status"], "Shows the cluster's feature level and what blocks the next one.") { arguments in
+        describe(level: try read("/upgrade", arguments, missing: noLevels) { $0 })
+      },
+      .remote(
+        ["upgrade", "check"], "Says whether a whole machine can be stopped now without losing a quorum.",
+        positions: ["[MACHINE]"],
+        notes:
+          "MACHINE is a rack from `marquee status`, or the address of one of its nodes. Exits with 1 if stopping it is"
+          + " not safe. Without MACHINE, lists all machines."
+      ) { arguments in
+        let json = try read(MachineReport.path, arguments, missing: noLevels) { $0 }
+        let check = RestartCheck(report: MachineReport(response: json))
+        return try arguments.words.first.map(check.verdict(on:)) ?? check.overview
+      },
+      .remote(
+        ["upgrade", "hold"], "Holds the feature level, so that a rollback stays possible.",
+        options: [
+          OptionRule(
+            name: "--hours", value: "N", help: "Whole hours from now, up to 8784; 0 ends the hold.", isRequired: true)
+        ],
+        notes:
+          "The hold applies to the whole cluster, but is stored on the node that you ask. To shorten or end it, ask"
+          + " the same node again."
+      ) { arguments in
+        let hours = try arguments.integer("--hours", in: 0...24 * 366, default: 0)
+        return try changeLevel(.put, "hold", HoldRequest(seconds: Int64(hours) * 3600).json, arguments)
+      },
+      .remote(
+        ["upgrade", "finalize"], "Raises the feature level now, ignoring delays and holds.",
+        notes: "Every node must be up and upgraded. A rollback to the previous release is not possible afterwards."
+      ) { try changeLevel(.post, "finalize", nil, $0) },
+    ]
+  }
+
+  private static func changeLevel(
+    _ method: FetchMethod, _ action: String, _ body: JSON?, _ arguments: Arguments
+  ) throws -> CommandResult {
+    let client = try APIClient(arguments, scope: "operations", listener: .admin)
+    let status = try RealLoop.run { world in
+      let request = FetchRequest(
+        method, client.url("/upgrade/\(action)"), headers: client.headers(world, type: "application/json"),
+        body: .bytes(body?.utf8 ?? []))
+      do { return try await client.send(request, "the feature level", world: world) } catch let failure
+        as CommandFailure
+        where failure.problem == "not-found"
+      {
+        throw CommandFailure("\(client.node) \(noLevels)")
+      }
+    }
+    return describe(level: status)
+  }
+
+  private static func describe(level json: JSON) -> CommandResult {
+    let status = UpgradeStatus(response: json)
+    let time = TextTable.duration(seconds: status.waitSeconds)
+    guard status.level < status.supportedLevel else {
+      var lines = ["The cluster is at feature level \(status.level), the newest that this release supports."]
+      if status.waitSeconds > 0 {
+        lines.append("A hold on \(status.waitingNode) keeps a newer release from raising it for \(time).")
+      }
+      return CommandResult(json, lines: lines)
+    }
+    var lines = [
+      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible.",
+      "An upgrade from data format 1 is the exception: it has no rollback, and ignores delays and holds.",
+    ]
+    if status.obstacles.isEmpty {
+      lines.append("It rises to level \(status.supportedLevel) in \(time), or at once with marquee upgrade finalize.")
+      if status.waitSeconds > 0 {
+        lines.append("It waits for the start-up delay or the hold of \(status.waitingNode).")
+      }
+    } else {
+      lines += ["Level \(status.supportedLevel) waits for:"] + status.obstacles.map { "  \($0)" }
+      if status.waitSeconds > 0 { lines.append("  \(status.waitingNode) has a start-up delay or a hold for \(time)") }
+    }
+    return CommandResult(json, lines: lines)
+  }
+}

@@ -1,0 +1,194 @@
+// `marquee title` and `marquee import`: what content teams do to the catalogue.
+
+import Base
+import CLI
+import Catalog
+import CatalogFiles
+import Connect
+import LocalSystem
+import Web
+import World
+
+extension Command {
+  public static var catalogCommands: [Command] {
+    [
+      .remote(["title", "show"], "Prints a title's catalogue entry as JSON.", positions: ["VIDEO_ID"]) { arguments in
+        let entry = try title(.get, arguments)
+        return CommandResult(entry, entry.text)
+      },
+      .remote(
+        ["title", "edit"], "Changes a title, or adds one.", positions: ["VIDEO_ID"],
+        options: editable + [OptionRule(name: "--draft", help: "Makes it a draft, which viewers do not see.")],
+        notes: "Fields that are not given keep their values. A new title requires --title."
+      ) { try edit($0, adding: $0.has("--draft") ? [JSON.Member("state", "draft")] : []) },
+      .remote(
+        ["title", "publish"], "Makes a title visible to viewers, now or at a given time.", positions: ["VIDEO_ID"],
+        options: [OptionRule(name: "--from", value: "TIME", help: "A time such as 2026-12-24T18:00Z (default: now).")]
+      ) { arguments in
+        let from = try time("--from", arguments).map(JSON.integer) ?? .null
+        return try edit(arguments, adding: [JSON.Member("state", "live"), JSON.Member("live_from_ms", from)])
+      },
+      .remote(
+        ["title", "withdraw"], "Hides a title from viewers.", positions: ["VIDEO_ID"],
+        notes:
+          "New playbacks are denied, but active streams continue. To end those too, use `marquee licence take-down`."
+      ) { try edit($0, adding: [JSON.Member("state", "withdrawn")]) },
+      .remote(
+        ["import"], "Imports titles from a catalogue file or a Jellyfin library.", positions: ["[FILE]"],
+        options: CatalogImport.options + [
+          OptionRule(name: "--dry-run", help: "Shows how FILE or the library is understood, and imports nothing."),
+          OptionRule(
+            name: "--jellyfin", value: "DIR",
+            help: "A library of films and series with NFO files, artwork and subtitles."),
+          OptionRule(
+            name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
+          LibraryImport.kindOption,
+        ],
+        notes:
+          "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
+          + " `marquee title show` prints, or common names such as id and year; video_id and title are required. It"
+          + " replaces existing titles. A library import adds what is missing and queues new or changed videos for"
+          + " encoding. Both are safe to run again.",
+        importTitles),
+    ] + archiveCommands
+  }
+
+  private static var archiveCommands: [Command] {
+    [
+      .remote(
+        ["export"], "Prints all titles, in a format that import reads.",
+        options: [OptionRule(name: "--format", value: "FORMAT", help: "Either ndjson (default) or csv.")],
+        notes: "In CSV, text that a spreadsheet would run as a formula starts with an apostrophe. Import removes it.",
+        exportTitles),
+      .remote(["title", "versions"], "Lists a title's versions with their time and editor.", positions: ["VIDEO_ID"]) {
+        arguments in
+        let history = try title(.get, arguments, at: "/versions")
+        let rows = APIList<TitleVersion>(response: history).items.map {
+          [$0.version, TextTable.time($0.atMilliseconds), $0.editor]
+        }
+        return CommandResult(
+          history, TextTable.text(["version", "since", "editor"], rows, orElse: "this title has no edit history"))
+      },
+      .remote(
+        ["title", "restore"], "Restores an earlier version of a title, except its published state.",
+        positions: ["VIDEO_ID", "VERSION"]
+      ) { arguments in
+        let old = try title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))").members ?? []
+        _ = try title(.put, arguments, .object(old.filter { $0.key != "state" && $0.key != "live_from_ms" }))
+        return changed(arguments, outcome: "restored")
+      },
+    ]
+  }
+
+  private static func changed(_ arguments: Arguments, outcome: String) -> CommandResult {
+    CommandResult(
+      .object(["video_id": .string(arguments.words[0]), "outcome": .string(outcome)]),
+      "\(arguments.words[0]): \(outcome); visible on every node within two seconds")
+  }
+
+  private static func exportTitles(_ arguments: Arguments) throws -> CommandResult {
+    let isOneDocument = arguments.has(OptionRule.json.name)
+    let format = arguments.text("--format")
+    guard [nil, "ndjson", "csv"].contains(format) else { throw UsageFailure(message: "--format must be ndjson or csv") }
+    guard format == nil || !isOneDocument else { throw UsageFailure(message: "pass either --format or --json") }
+    let client = try APIClient(arguments)
+    return try RealLoop.run { world in
+      var titles: [JSON] = []
+      var query: String? = ""
+      while let next = query {
+        let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
+        let page = ExportPage(response: try await client.sendRetrying(request, "the titles", world: world))
+        if format == "csv", next.isEmpty { Console.line(CatalogCSV.header) }
+        for title in page.titles.map(\.apiJSON) {
+          if isOneDocument {
+            titles.append(title)
+          } else {
+            Console.line(format == "csv" ? CatalogCSV.row(title) : title.text)
+          }
+        }
+        query = page.nextCursor.map { "?cursor=\($0)" }
+      }
+      return CommandResult(.object(["titles": .array(titles)]), "")
+    }
+  }
+
+  private static func importTitles(_ arguments: Arguments) throws -> CommandResult {
+    switch (arguments.words.first, arguments.text("--jellyfin")) {
+    case (.some, nil):
+      guard !arguments.has(LibraryImport.kindOption.name) else {
+        throw UsageFailure(message: "--kind applies to --jellyfin, not to FILE")
+      }
+      return try CatalogImport(arguments).run()
+    case (nil, let folder?):
+      if let option = CatalogImport.options.first(where: { arguments.has($0.name) }) {
+        throw UsageFailure(message: "\(option.name) applies to FILE, not to --jellyfin")
+      }
+      return try LibraryImport.run(folder, arguments)
+    default: throw UsageFailure(message: "pass either FILE or --jellyfin DIR")
+    }
+  }
+
+  private static let texts = [
+    ("--title", "title", "TEXT", "The title's name."),
+    ("--rating", "maturity_rating", "TEXT", "The maturity rating, such as PG-13 or FSK 12."),
+    ("--synopsis", "synopsis", "TEXT", "The synopsis."), ("--type", "type", "TYPE", "Either movie or series."),
+    ("--trailer", "trailer_id", "VIDEO_ID", "The trailer, which must be a draft title."),
+    ("--licensor", "licensor", "NAME", "Whom the reports credit with the title's viewing."),
+  ]
+  private static let lists = [
+    ("--genres", "genres", "A,B", "The genres."), ("--cast", "cast", "A,B", "The cast."),
+    ("--directors", "directors", "A,B", "The directors."),
+  ]
+  private static let numbers = [
+    ("--year", "release_year", "YEAR", "The release year."),
+    ("--popularity", "popularity", "N", "0 to 1000, relative to the most watched title."),
+  ]
+  private static var editable: [OptionRule] {
+    (texts + lists + numbers).map { OptionRule(name: $0.0, value: $0.2, help: $0.3) }
+  }
+
+  private static func path(_ arguments: Arguments) -> String { "/api/v1/catalog/\(inPath(arguments.words[0]))" }
+
+  private static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil, at rest: String = "")
+    throws -> JSON
+  {
+    let client = try APIClient(arguments)
+    return try RealLoop.run { world in
+      let request = FetchRequest(
+        method, client.url(path(arguments) + rest),
+        headers: client.headers(world, type: "application/json"),
+        body: body.map { .bytes($0.utf8) } ?? .none)
+      return try await client.send(request, "the title", world: world)
+    }
+  }
+
+  /// - Parameter members: in the place of those that are there.
+  private static func edit(_ arguments: Arguments, adding members: [JSON.Member]) throws -> CommandResult {
+    var changes = members
+    for (option, name, _, _) in texts {
+      if let text = arguments.text(option) { changes.append(JSON.Member(name, text.isEmpty ? .null : .string(text))) }
+    }
+    for (option, name, _, _) in lists {
+      guard let text = arguments.text(option) else { continue }
+      changes.append(JSON.Member(name, .array(text.split(separator: ",").map { .string(String($0)) })))
+    }
+    for (option, name, _, _) in numbers {
+      guard let text = arguments.text(option) else { continue }
+      guard let number = Int64(text) else { throw CommandFailure("\(option) must be a whole number, not \(text)") }
+      changes.append(JSON.Member(name, .integer(number)))
+    }
+    // A title that is not there yet is made of what is named.
+    var known: [JSON.Member] = []
+    do {
+      known = try title(.get, arguments).members ?? []
+    } catch let failure as CommandFailure where failure.problem == "no-title" && arguments.text("--title") != nil {}
+    if let rating = arguments.text("--rating"), !rating.isEmpty,
+      let warning = CatalogReader.warning(aboutRating: rating)
+    {
+      Console.error("warning: \(warning)\n")
+    }
+    let names = Set(changes.map(\.key))
+    _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
+    return changed(arguments, outcome: known.isEmpty ? "added" : "changed")
+  }
+}

@@ -1,0 +1,68 @@
+// Shows the progress of an encode job until it has ended.
+
+import Base
+import CLI
+import Connect
+import Encoding
+import LocalSystem
+import World
+
+struct EncodeWatch {
+  static let pollInterval = Duration.milliseconds(500)
+
+  let client: APIClient
+  let world: World
+  let status: StatusLine
+
+  /// - Parameter path: names the source in messages.
+  func wait(for job: String, encoding path: String) async throws {
+    var unanswered = 0
+    var percent = 0
+    var lastReason: String?
+    while true {
+      do {
+        let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
+        unanswered = 0
+        let found = EncodeJob(response: answer)
+        percent = found.progressPercent
+        if try report(found, path) { return }
+        if let reason = found.reason, reason != lastReason {
+          status.say("a task will be tried again: \(reason)")
+          lastReason = reason
+        }
+      } catch let failure as CommandFailure where failure.problem == "busy" {
+        // A film takes hours, and its job continues while the node sheds load.
+        status.show("waiting for a busy node", percent: percent)
+      } catch let failure as CommandFailure {
+        // The job lives in the store, not in this connection: a node that restarts is asked again.
+        unanswered += 1
+        if unanswered > 20 || failure.status == APIClient.finalStatus { throw failure }
+      }
+      try await world.spawner.sleep(Self.pollInterval)
+    }
+  }
+
+  /// Shows a state; true when the title is published.
+  private func report(_ job: EncodeJob, _ path: String) throws -> Bool {
+    let state = job.state
+    guard !state.isEmpty else {
+      throw CommandFailure("the node's response has no job state", status: APIClient.finalStatus)
+    }
+    if state == "failed" {
+      let retry = "\n  Finished work is kept for a day. Once the cause is fixed, run marquee job retry \(job.id)"
+      throw CommandFailure(
+        "\(path) was not encoded: \(job.reason ?? "no reason was given")" + (job.isRetryable == true ? retry : ""),
+        status: APIClient.finalStatus)
+    }
+    if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }
+    if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
+    if state == "held" {
+      throw CommandFailure(
+        "\(path) was encoded, but QC put it on hold. Upload a better source, or publish this one with\n"
+          + "  marquee overrule \(job.id) --reason TEXT", status: APIClient.finalStatus)
+    }
+    if state == "published" { return true }
+    status.show(state, percent: job.progressPercent, details: ContentText.pace(job))
+    return false
+  }
+}

@@ -1,0 +1,237 @@
+// `marquee import --jellyfin DIR`. It keeps no state of its own: it asks the cluster what is there and sends the rest,
+// so it goes on wherever it was ended. A film's upload is named after its files, and so its job is known again.
+
+import Base
+import CLI
+import Catalog
+import Connect
+import Crypto
+import Encoding
+import LocalSystem
+import Media
+import MediaLibrary
+import Text
+import Titles
+import Web
+import World
+
+/// One run. Loop-bound.
+final class LibraryImport {
+  static let kindOption = OptionRule(
+    name: "--kind", value: "KIND",
+    help: "What the library holds: films or shows (default: decided for each file).")
+
+  /// So much of a film's end, with its size, tells it from another: reading a library whole would take hours.
+  private static let fingerprintBytes = 64 << 10
+  private static let roomPause = Duration.seconds(10)
+
+  private let client: APIClient
+  private let world: World
+  private let replaces: Bool
+  private let status = StatusLine()
+  /// The newest job of each upload, by the upload's id.
+  private var jobs: [String: EncodeJob] = [:]
+  private var counts = (pictures: 0, queued: 0, known: 0)
+  private var problems: [JSON] = []
+  /// The ids that an earlier release may have given the titles, by their present ids.
+  private var formerIDs: [String: String] = [:]
+
+  private init(client: APIClient, world: World, replaces: Bool) {
+    self.client = client
+    self.world = world
+    self.replaces = replaces
+  }
+
+  static func run(_ folder: String, _ arguments: Arguments) throws -> CommandResult {
+    guard Files.isFolder(folder) else { throw CommandFailure("\(folder) is not a readable directory") }
+    let kind = try arguments.text(kindOption.name).map { text in
+      guard let kind = Library.Kind(rawValue: text) else {
+        throw UsageFailure(message: "--kind must be films or shows, not \(text)")
+      }
+      return kind
+    }
+    let client = arguments.has("--dry-run") ? nil : try APIClient(arguments)
+    let library = Library(Files.absolute(folder), kind: kind, on: LocalDisk())
+    for note in library.notes { printLine("note: \(note.path): \(note.why)") }
+    for problem in library.problems { printLine("\(problem.path): \(problem.why)") }
+    if library.titles.isEmpty, library.problems.isEmpty {
+      throw CommandFailure("there are no video files to import in \(folder)")
+    }
+    guard let client else { return library.preview }
+    return try RealLoop.run { world in
+      try await LibraryImport(client: client, world: world, replaces: arguments.has("--replace")).run(library)
+    }
+  }
+
+  private func run(_ library: Library) async throws -> CommandResult {
+    defer { status.finish() }
+    problems = library.problems.map(\.json)
+    formerIDs = library.formerIDs()
+    try await readJobs()
+    let titles = library.titles
+    var taken = 0
+    for (number, title) in titles.enumerated() {
+      status.say("\(number + 1) of \(titles.count)  \(title.id)")
+      try await reporting(title.path) {
+        try await take(title)
+        taken += 1
+      }
+    }
+    status.finish()
+    return CommandResult(
+      .object([
+        "imported": .count(taken), "images_uploaded": .count(counts.pictures), "videos_queued": .count(counts.queued),
+        "videos_already_queued": .count(counts.known), "problems": .array(problems),
+        "notes": .array(library.notes.map(\.json)),
+      ]),
+      lines: [
+        "titles in the catalogue: \(taken); images uploaded: \(counts.pictures); problems: \(problems.count)",
+        "videos queued: \(counts.queued), already queued: \(counts.known); see marquee jobs for progress",
+      ], status: problems.isEmpty ? 0 : 1)
+  }
+
+  private func take(_ title: LibraryTitle) async throws {
+    var title = title
+    var known = try await send(.get, "/api/v1/catalog/\(title.id)", "the title", passing: "no-title")
+    if known == nil, let former = formerIDs[title.id] {
+      known = try await send(.get, "/api/v1/catalog/\(former)", "the title", passing: "no-title")
+      if known != nil { title.id = former }
+    }
+    let path = "/api/v1/catalog/\(title.id)"
+    let merged = title.merged(with: known, replaces: replaces)
+    if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
+      try await send(.put, path, "the title", body: .bytes(merged.utf8))
+    }
+    for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) {
+      try await reporting(file) {
+        let answer = try await send(
+          .put, "\(path)/artwork/\(kind)", "the image", body: body(file),
+          headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
+        if answer != nil { counts.pictures += 1 }
+      }
+    }
+    for video in title.videos {
+      // With a name an episode would become a title of its own.
+      let name = video.episode == nil ? Title(response: merged).title : nil
+      try await reporting(video.path) { try await queue(video, id: title.id(of: video), name: name) }
+    }
+  }
+
+  // MARK: Encoding
+
+  private func readJobs() async throws {
+    jobs = [:]
+    var query = ""
+    while let answer = try await send(.get, "/api/v1/encodes\(query)", "the jobs") {
+      let page = APIList<EncodeJob>(response: answer).items
+      guard let last = page.last else { return }
+      jobs.merge(page.map { ($0.uploadID, $0) }) { newer, _ in newer }
+      query = "?before=\(last.id)"
+    }
+  }
+
+  private func queue(_ video: LibraryVideo, id: String, name: String?) async throws {
+    let upload = try Self.uploadID(video, id: id)
+    if let job = jobs[upload] {
+      guard job.state == "failed" else {
+        counts.known += 1
+        return
+      }
+      guard replaces else {
+        return report(video.path, "its encode failed: \(job.reason ?? ""); retry with --replace")
+      }
+    }
+    for subtitles in video.subtitles {
+      let track = subtitles.track
+      let file = subtitles.path
+      try await reporting(file) {
+        if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
+        let route = "/api/v1/videos/\(id)/subtitles/\(track.name)?publish=next_encode"
+        try await send(.put, route, "the subtitles", body: body(file))
+      }
+    }
+    try await self.upload(video.path, of: id, as: upload)
+    var job = EncodeRequest.blank
+    job.videoID = id
+    job.uploadID = UUID(upload)
+    job.title = name
+    let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?.id ?? ""))
+    try await send(.post, "/api/v1/encodes", "the job", body: .request(job), headers: [key])
+    counts.queued += 1
+  }
+
+  /// A library is larger than a node's room for clips: it waits while encodes make room.
+  private func upload(_ file: String, of video: String, as id: String) async throws {
+    var mayGetRoom = true
+    while true {
+      do {
+        try await send(.put, MediaPath.upload(id).text, "the upload", body: body(file), passing: "upload-there") {
+          guard $0.sentTotalBytes > 0 else { return }
+          self.status.show("  uploading \(video)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
+        }
+        return
+      } catch let failure as CommandFailure where mayGetRoom && ["quota", "disk-full"].contains(failure.problem) {
+        try await readJobs()
+        mayGetRoom = jobs.values.contains { !ContentText.isOver($0) }
+        guard mayGetRoom else { continue }
+        status.show("  \(video) is waiting for encodes to free upload space on \(client.node)", percent: 0)
+        try await world.spawner.sleep(Self.roomPause)
+      }
+    }
+  }
+
+  /// Another one when the film or its subtitles change.
+  private static func uploadID(_ video: LibraryVideo, id: String) throws -> String {
+    var hash = SHA256()
+    hash.update(Array("\(id) \(try Files.size(video.path))".utf8))
+    hash.update(try Files.tail(video.path, maxBytes: fingerprintBytes))
+    for subtitles in video.subtitles {
+      let content = (try? Files.read(subtitles.path, maxBytes: SubtitleTrack.maxBytes)) ?? []
+      hash.update(Array(subtitles.track.name.utf8) + content)
+    }
+    return UUID(bytes: Array(hash.finish().prefix(16)))?.description ?? ""
+  }
+
+  // MARK: Requests and problems
+
+  /// - Throws: where the file cannot be read, which would look like a node's failure later.
+  private func body(_ file: String) throws -> FetchBody {
+    _ = try Files.tail(file, maxBytes: 1)
+    return .file(absolutePath: file)
+  }
+
+  /// - Parameter problem: one that is expected; the answer is nil then.
+  @discardableResult
+  private func send(
+    _ method: FetchMethod, _ path: String, _ what: String, body: FetchBody = .none, headers: [FetchHeader] = [],
+    passing problem: String? = nil, progress: ((FetchProgress) -> Void)? = nil
+  ) async throws -> JSON? {
+    let type = if case .file = body { "application/octet-stream" } else { "application/json" }
+    let request = FetchRequest(
+      method, client.url(path), headers: client.headers(world, type: type) + headers, body: body,
+      timeout: nil)
+    do {
+      return try await client.sendRetrying(request, what, world: world, progress: progress)
+    } catch let failure as CommandFailure where problem != nil && failure.problem == problem {
+      return nil
+    }
+  }
+
+  /// What is wrong with a file is told, and the rest goes on. A node that stays away ends the run.
+  private func reporting(_ path: String, _ body: () async throws -> Void) async throws {
+    do { try await body() } catch let failure as FileFailure {
+      report(path, failure.reason)
+    } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
+      report(path, failure.message)
+    }
+  }
+
+  private func report(_ path: String, _ why: String) {
+    problems.append(.object(["path": .string(path), "why": .string(why)]))
+    status.finish()
+    Self.printLine("\(path): \(why)")
+  }
+
+  /// A line break in a file's name could pass for another message.
+  private static func printLine(_ text: String) { Console.error(text.escapingControlsAndLayout + "\n") }
+}

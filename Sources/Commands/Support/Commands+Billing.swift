@@ -1,0 +1,194 @@
+// `marquee billing`: what support does about a customer's money.
+
+import Accounts
+import Base
+import Billing
+import CLI
+import Connect
+import Ledger
+import Web
+import World
+
+extension Command {
+  private static let reason = OptionRule(
+    name: "--reason", value: "TEXT", help: "The reason, for the audit trail.", isRequired: true)
+  private static let fourEyes =
+    "Adjustments that total more than the price book's approval_above, or 14 days, within 30 days need another staff"
+    + " member's approval."
+
+  public static var billingCommands: [Command] {
+    func command(
+      _ word: String, _ summary: String, _ positions: [String] = [], _ options: [OptionRule] = [], notes: String = "",
+      _ run: @escaping (Customer) throws -> CommandResult
+    ) -> Command {
+      .remote(["billing", word], summary, positions: ["EMAIL"] + positions, options: options, notes: notes) {
+        try run(Customer($0))
+      }
+    }
+    let after = OptionRule(
+      name: "--after", value: "N", help: "Sends only events after this sequence number (default: all).")
+    return [
+      command(
+        "show", "Shows an account's subscription, invoices and payments.",
+        notes: "For a deleted account, pass its user ID instead of the email address."
+      ) { try $0.overview() },
+      command("why", "Shows an account's billing history and explains each charge.") { try $0.history() },
+      command("refund", "Refunds all or part of a payment.", ["PAYMENT", "[AMOUNT]"], [reason], notes: fourEyes) {
+        try $0.adjust(.refund)
+      },
+      command("credit", "Credits an amount against future invoices.", ["AMOUNT"], [reason], notes: fourEyes) {
+        try $0.adjust(.credit)
+      },
+      command("extend", "Adds free days to a subscription.", ["DAYS"], [reason], notes: fourEyes) {
+        try $0.adjust(.moreDays)
+      },
+      command("approve", "Approves another staff member's refund, credit or extension.", ["ADJUSTMENT"]) {
+        try $0.review(isApproved: true)
+      },
+      command("reject", "Rejects a pending refund, credit or extension.", ["ADJUSTMENT"]) {
+        try $0.review(isApproved: false)
+      },
+      command("replay", "Resends an account's events to billing.event_urls.", [], [after]) {
+        var body = ReplayRequest.blank
+        body.after = try $0.arguments.integer("--after", in: 0...Int.max, default: 0)
+        _ = try $0.ask(.post, "/replays", body)
+        return CommandResult(body.json, "the events will be resent within seconds")
+      },
+      command("skip", "Advances an account's calendar (test provider only).", ["DAYS"]) { try $0.skip() },
+    ]
+  }
+}
+
+private struct Customer {
+  let arguments: Arguments
+  private let id: String
+
+  init(_ arguments: Arguments) throws {
+    self.arguments = arguments
+    let name = arguments.words[0]
+    let found =
+      UUID(name) != nil
+      ? nil : try Command.operate(.get, "/accounts/\(Command.inPath(name))", arguments, "the account", scope: "support")
+    id = found.map { CustomerAccount(response: $0).userID.description } ?? name
+  }
+
+  func ask(_ method: FetchMethod, _ path: String, _ body: (any APIObject)? = nil) throws -> JSON {
+    try Command.billing(method, "/accounts/\(id)\(path)", arguments, body?.requestJSON, scope: "support")
+  }
+
+  // MARK: Reading
+
+  func overview() throws -> CommandResult {
+    let answer = try ask(.get, "")
+    let all = CustomerBilling(response: answer)
+    let documents = [Document](.array(all.documents)) ?? []
+    let issued = documents.map { one in
+      [
+        one.number ?? "", "\(one.day)", Currency.text(one.corrects == nil ? one.total : -one.total, in: one.currency),
+        one.lines.first?.text ?? "",
+      ]
+    }
+    let payments = zip(1..., [Payment](JSON.array(all.payments)) ?? []).map { place, one in
+      let refunds = one.refunds.map { "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)" }
+      let remarks = [one.failure, one.dispute.map { "dispute \($0.rawValue)" }].compactMap(\.self) + refunds
+      let invoice = documents[place: one.invoice]?.number ?? ""
+      return [
+        "\(place)", Currency.text(one.amount, in: one.currency), one.state.rawValue, invoice,
+        remarks.joined(separator: ", "),
+      ]
+    }
+    let tables = [
+      (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
+    ]
+    let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
+    return CommandResult(answer, ([summary(all.standing)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
+  }
+
+  /// A table, if there are any.
+  private func adjustments(in all: CustomerBilling) -> [String] {
+    let rows = zip(1..., [Adjustment](.array(all.adjustments)) ?? []).map { place, one in
+      ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
+    }
+    let heads = ["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"]
+    return rows.isEmpty ? [] : [TextTable.lines([heads] + rows).joined(separator: "\n")]
+  }
+
+  private func summary(_ standing: Standing) -> String {
+    var words = ["\(id) in \(standing.country ?? "no country"): no subscription"]
+    if let one = standing.subscription, one.state != .cancelled {
+      let next =
+        one.state == .pastDue
+        ? "payment is retried"
+        : one.isEnding || one.state == .paused && one.isUnpaid ? "ends" : one.pauseMonths > 0 ? "pauses" : "renews"
+      let smaller = one.nextTerms.map { " as \($0.id)" } ?? ""
+      words = [
+        "\(id) in \(standing.country ?? ""): \(one.terms.id), \(one.state.rawValue)",
+        "\(next) on \(one.nextDay)\(smaller)",
+      ]
+    }
+    words += standing.card.map { ["\($0.brand) card \($0.lastDigits)"] } ?? []
+    words += standing.credit.filter { $0.value != 0 }.map { "credit \(Currency.text($0.value, in: $0.key))" }.sorted()
+    return words.joined(separator: "; ")
+  }
+
+  private static func words(_ one: Adjustment) -> String {
+    let amount = one.kind == .moreDays ? "\(one.amount) days" : Currency.text(one.amount, in: one.currency)
+    return "\(one.kind.rawValue) of \(amount)" + (one.payment.map { " of payment \($0)" } ?? "")
+  }
+
+  func history() throws -> CommandResult {
+    var events: [Event] = []
+    while true {
+      let page = BillingEvents(response: try ask(.get, "/events?after=\(events.count)"))
+      guard let more = [Event](.array(page.events)), !more.isEmpty else { break }
+      events += more
+    }
+    let rows = zip(1..., events).map { ["\($0)", "\($1.day)", $1.type, $1.text] }
+    let all = CustomerBilling(response: try ask(.get, ""))
+    return CommandResult(
+      .object(["events": events.json, "adjustments": .array(all.adjustments)]),
+      ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: all)).joined(separator: "\n\n"))
+  }
+
+  // MARK: Changing
+
+  func adjust(_ kind: Adjustment.Kind) throws -> CommandResult {
+    let all = CustomerBilling(response: try ask(.get, ""))
+    var body = AdjustmentRequest.blank
+    body.kind = kind
+    body.reason = arguments.text("--reason") ?? ""
+    if kind == .refund { body.payment = try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) }
+    let payment = body.payment.flatMap { all.payments[place: Int64($0)] }
+    let currency = payment?["currency"]?.string ?? all.currency
+    body.amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
+      kind == .moreDays
+        ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
+        : try Command.amount(text, in: currency ?? "")
+    }
+    let answer = try ask(.post, "/adjustments", body)
+    let numbered = NumberedAdjustment(answer) ?? NumberedAdjustment()
+    let made = numbered.adjustment
+    let number = numbered.number
+    let pending = "needs another staff member to run `marquee billing approve \(arguments.words[0]) \(number)`"
+    return CommandResult(answer, "\(Self.words(made)): \(made.state == .waiting ? pending : "done")")
+  }
+
+  func review(isApproved: Bool) throws -> CommandResult {
+    let number = try arguments.integer(word: 1, called: "ADJUSTMENT", in: 1...1_000_000)
+    var body = AdjustmentReview.blank
+    body.isApproved = isApproved
+    let answer = try ask(.put, "/adjustments/\(number)", body)
+    let made = Adjustment(answer) ?? Adjustment()
+    return CommandResult(answer, "\(Self.words(made)): \(made.state.rawValue)")
+  }
+
+  func skip() throws -> CommandResult {
+    var body = TestClockRequest.blank
+    body.daysAhead = try arguments.integer(word: 1, called: "DAYS", in: 1...3650)
+    body.daysAhead += Int(CustomerBilling(response: try ask(.get, "")).standing.daysAhead)
+    let clock = try ask(.put, "/clock", body)
+    let today = TestClockDate(response: clock).today
+    return CommandResult(
+      clock, "the date for \(arguments.words[0]) is now \(today); anything due is processed within seconds")
+  }
+}

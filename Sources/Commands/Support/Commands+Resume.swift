@@ -1,0 +1,52 @@
+// `marquee billing resume`: ends the pause of billing and email after a restore.
+
+import Base
+import Billing
+import CLI
+import Ledger
+import LocalSystem
+import World
+
+extension Command {
+  static var resumeBillingCommand: Command {
+    .remote(
+      ["billing", "resume"], "Resumes billing and email after a restore from a backup.",
+      options: [OptionRule(name: "--dry-run", help: "Shows what would be recorded, and changes nothing.")],
+      notes:
+        "First compares the ledger with the payment provider's charges and refunds since the restored second, and"
+        + " records those that it lacks. Stop the old cluster before you run it. It is safe to run again.",
+      resumeBilling)
+  }
+
+  private static func resumeBilling(_ arguments: Arguments) throws -> CommandResult {
+    var body = ResumeRequest.blank
+    body.isDryRun = arguments.has("--dry-run")
+    var report = ResumeReport(response: try billing(.post, "/resumption", arguments, body.requestJSON))
+    while report.state == .running {
+      try RealLoop.run { try await $0.spawner.sleep(.milliseconds(250)) }
+      report = ResumeReport(response: try billing(.get, "/resumption", arguments, nil))
+    }
+    if let error = report.error {
+      let pause = report.isPaused ? "billing and email stay paused; " : ""
+      throw CommandFailure("\(error); \(pause)run this command again once that is fixed")
+    }
+    return CommandResult(report.json, lines: lines(of: report))
+  }
+
+  private static func lines(of report: ResumeReport) -> [String] {
+    guard report.restoredSeconds != nil else { return ["this cluster was never restored, and billing is not paused"] }
+    var lines = TextTable.lines([
+      ["charges and refunds at the provider", "\(report.listed)"], ["already in the ledger", "\(report.known)"],
+      [report.isDryRun ? "charges to record" : "charges recorded", "\(report.recordedCharges)"],
+      [report.isDryRun ? "refunds to record" : "refunds recorded", "\(report.recordedRefunds)"],
+      ["unmatched", "\(report.unmatched.count)"],
+    ])
+    let groups = Dictionary(grouping: report.unmatched) { "\($0.reason) \($0.remedy)" }
+    for (advice, items) in groups.sorted(by: { $0.key < $1.key }) {
+      let rows = items.map { [$0.account, $0.providerID, Currency.text($0.amount, in: $0.currency)] }
+      lines += ["", advice] + TextTable.lines([["ACCOUNT", "AT THE PROVIDER", "AMOUNT"]] + rows)
+    }
+    let state = report.isPaused ? "billing and email are still paused" : "billing and email are running"
+    return lines + ["", report.isDryRun ? "nothing was changed; \(state)" : state]
+  }
+}

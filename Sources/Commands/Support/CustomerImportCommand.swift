@@ -1,0 +1,108 @@
+// `marquee customers import FILE`: reads the whole file, then sends its customers in batches.
+
+import Accounts
+import Base
+import CLI
+import Connect
+import CustomerFiles
+import LocalSystem
+import Records
+import Text
+import Web
+import World
+
+final class CustomerImportCommand {
+  static let options =
+    [
+      OptionRule(name: "--dry-run", help: "Checks FILE against the cluster, and changes nothing."),
+      OptionRule(name: "--invite", help: "Emails a link to set a password to each account that has not had one."),
+      OptionRule(name: "--country", value: "CODE", help: "The country of rows that have none, such as GB."),
+      OptionRule(name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Mail=email."),
+      OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first with customers)."),
+      .encoding, .dateOrder,
+    ]
+
+  private let path: String
+  private let isDryRun: Bool
+  private let invites: Bool
+  private let client: APIClient
+  private let problems = Findings()
+  private let warnings = Findings()
+  private var reader = CustomerReader()
+
+  init(_ arguments: Arguments) throws {
+    path = arguments.words[0]
+    isDryRun = arguments.has("--dry-run")
+    invites = arguments.has("--invite")
+    reader.columns = arguments.text("--columns") ?? ""
+    reader.sheet = arguments.text("--sheet")
+    reader.encoding = arguments.text("--encoding")
+    reader.country = arguments.text("--country")
+    reader.dateOrder = try arguments.dateOrder()
+    client = try APIClient(arguments, scope: "operations", listener: .admin)
+  }
+
+  func run() throws -> CommandResult {
+    defer {
+      warnings.report(as: "warning", in: path)
+      problems.report(as: "error", in: path)
+    }
+    do {
+      let file = try reader.read(path, problems: problems, warnings: warnings)
+      if file.customers.isEmpty, file.problems.isEmpty { throw RecordFailure("The file has no customers.") }
+      return result(file, try send(file.customers))
+    } catch let failure as RecordFailure {
+      throw CommandFailure("\(path)\(failure.line.map { ":\($0)" } ?? ""): \(failure.message) Nothing was imported.")
+    }
+  }
+
+  private func send(_ customers: [ImportedCustomer]) throws -> CustomerImportReport {
+    let url = client.url("/customers/import?dry_run=\(isDryRun)&invite=\(invites)")
+    let status = StatusLine()
+    defer { status.finish() }
+    var total = CustomerImportReport.blank
+    for start in stride(from: 0, to: customers.count, by: ImportedCustomer.maxBatch) {
+      if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / customers.count) }
+      let body: [UInt8] = customers[start...].prefix(ImportedCustomer.maxBatch).flatMap { $0.json.utf8 + [0x0A] }
+      do {
+        let answer = try RealLoop.run { [client] world in
+          var request = FetchRequest(
+            .post, url, headers: client.headers(world, type: "application/x-ndjson"), body: .bytes(body))
+          request.allow(.seconds(120))
+          return try await client.sendRetrying(request, "the customers", world: world)
+        }
+        total.add(CustomerImportReport(response: answer))
+      } catch let error where start > 0 && !isDryRun {
+        status.say("stopped after \(start) rows; it is safe to run the import again")
+        throw error
+      }
+    }
+    for note in total.problems { problems.add(note.why, line: note.line) }
+    for note in total.warnings { warnings.add(note.why, line: note.line) }
+    return total
+  }
+
+  private func result(_ file: CustomerFile, _ total: CustomerImportReport) -> CommandResult {
+    let refused = problems.groups.reduce(0) { $0 + $1.count }
+    let json = JSON.object([
+      "dry_run": .bool(isDryRun), "created": .count(total.created), "existing": .count(total.existing),
+      "subscriptions": .count(total.subscriptions), "invited": .count(total.invited), "refused": .count(refused),
+      "problems": CustomerFile.Finding.all(of: problems).apiJSON,
+      "warnings": CustomerFile.Finding.all(of: warnings).apiJSON,
+    ])
+    var lines: [String] = []
+    if isDryRun {
+      let first = file.customers.prefix(3).map { customer -> [String] in
+        [customer.email, customer.country, customer.plan, customer.paidUntil, customer.stripeCustomer].map { $0 ?? "-" }
+      }
+      lines = ["Read as \(file.format). The first customers:", ""]
+      lines += TextTable.lines([["email", "country", "plan", "paid until", "Stripe customer"]] + first)
+      lines += ["", "Nothing was changed. An import would give:"]
+    }
+    lines += TextTable.lines([
+      ["new accounts", "\(total.created)"], ["existing accounts", "\(total.existing)"],
+      ["subscriptions", "\(total.subscriptions)"], ["invitations", "\(total.invited)"], ["refused rows", "\(refused)"],
+    ])
+    return CommandResult(json, lines: lines, status: refused > 0 ? 1 : 0)
+  }
+}
