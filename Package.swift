@@ -106,7 +106,8 @@ let modules: [Module] = [
   Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CZip", "Text", "XML"], system: ["Glibc"]),
   Module("Sources/Ground/ICU", imports: ["CICU"], system: ["Synchronization"]),
   Module(
-    "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
+    "Sources/Ground/Loop", imports: ["Base", "CCrash", "CCurl", "COpenSSL", "CUV", "World"],
+    system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
   Module(
     "Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "Crypto", "ICU", "Ring"],
@@ -326,7 +327,8 @@ let modules: [Module] = [
       "ServicesSchema", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
     ], tests: ["Access"], exclude: ["seeds.txt"]),
   Module(
-    "Sources/Commands/LocalSystem", imports: ["Base", "CCommit", "Crypto", "Loop", "Text", "World"], system: ["Glibc"]),
+    "Sources/Commands/LocalSystem", imports: ["Base", "CCommit", "CCrash", "Crypto", "Loop", "Text", "World"],
+    system: ["Glibc"]),
   Module(
     "Sources/Commands/CLI", imports: ["Access", "Base", "Data", "LocalSystem", "Records", "Text"],
     system: ["Glibc", "Synchronization"]),
@@ -415,6 +417,10 @@ let pangoHeaders =
   ["pango-1.0", "cairo", "harfbuzz", "glib-2.0"].map { "/usr/include/\($0)" }
   + ["x86_64", "aarch64"].map { "/usr/lib/\($0)-linux-gnu/glib-2.0/include" }
 
+/// libbacktrace comes with GCC, whose own headers Clang does not search.
+let gccHeaders = ["x86_64", "aarch64"].flatMap { cpu in (11...16).map { "/usr/lib/gcc/\(cpu)-linux-gnu/\($0)/include" }
+}
+
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
 let libraries: [Target] = [
   .systemLibrary(
@@ -468,6 +474,9 @@ let libraries: [Target] = [
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb7Version11UpdateStatsERKNS0_8GetStatsE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb5Block11NewIteratorEPKNS_10ComparatorE"]),
     ]),
+  .target(
+    name: "CCrash", path: "Sources/Libraries/System/CCrash",
+    cSettings: [.unsafeFlags(gccHeaders.flatMap { ["-idirafter", $0] })], linkerSettings: [.linkedLibrary("backtrace")]),
   .target(name: "CVectors", path: "Sources/Libraries/System/CVectors"),
   .systemLibrary(
     name: "CYAML", path: "Sources/Libraries/Formats/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),

@@ -37,7 +37,8 @@ stage() {
   umask 022
   mkdir -p "$folder"/{bin,lib/systemd/system} \
     "$folder"/share/{marquee,doc/marquee,man/man1,bash-completion/completions,zsh/site-functions}
-  strip --remove-section=.comment -o "$folder/bin/marquee" "$binary"
+  # The symbol table stays, so that a crash report can name functions.
+  strip --strip-debug --remove-section=.comment -o "$folder/bin/marquee" "$binary"
   chmod 755 "$folder/bin/marquee"
   install -m 755 "$root/Tools/nodetool" "$folder/bin/marquee-nodetool"
   with_prefix "$prefix" "$deploy/marquee.service" >"$folder/lib/systemd/system/marquee.service"

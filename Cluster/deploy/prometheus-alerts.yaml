@@ -214,6 +214,12 @@ groups:
         annotations:
           summary: "The payment provider reported a charge that is not in the ledger."
           runbook: billing.md#the-ledger
+      - alert: MarqueeCrashed
+        expr: time() - (marquee_last_crash_timestamp_seconds > 0) < 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} crashed {{ $value | humanizeDuration }} ago."
+          runbook: crashes.md#a-node-has-crashed
       - alert: MarqueeBackupMissing
         expr: max by (job) (marquee_backup_restorable_timestamp_seconds) == 0 and max by (job) (marquee_backup_continuous) == 1
         for: 6h

@@ -18,6 +18,7 @@ struct Marquee {
     // Rows, configurations and logs are for who runs the node alone.
     umask(0o077)
     Console.reserveDescriptors()
+    CrashReports.install()
     let words = Array(CommandLine.arguments.dropFirst())
     // A simulated run must be the same on every machine.
     if words.first != "sim", let rules = Files.systemZoneRules() { ZoneDatabase.install(rules) }

@@ -16,6 +16,7 @@ enum EdgeProcess {
 
   /// Runs an edge until SIGTERM or SIGINT; returns the exit status.
   static func run(_ configuration: EdgeConfiguration) -> Int32 {
+    CrashReports(in: configuration.cacheDirectory).saveHere(asJSON: configuration.logging.format == .json)
     let loop = Loop()
     defer { loop.shutDown() }
     let log = LineLog.logger(clock: loop, configuration.logging)
@@ -36,7 +37,7 @@ enum EdgeProcess {
     }
     let world = try loop.makeWorld(
       root: configuration.cacheDirectory, workerThreads: diskThreads, fetch: client(threads: 2), logger: log)
-    let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
+    let process = ProcessReader(clock: loop, folder: configuration.cacheDirectory)
     let edge = EdgeServer(
       settings: try fitted(configuration.settings, log: log), key: configuration.key, world: world,
       transfers: client(threads: transferThreads), log: log

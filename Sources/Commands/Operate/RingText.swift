@@ -103,6 +103,9 @@ struct RingText {
 
   private func warnings(about line: RingReport.Line) -> [String] {
     var warnings: [String] = []
+    if let time = line.crashedAtMilliseconds {
+      warnings.append("\(line.address) crashed at \(TextTable.time(time)). Run marquee bug-report on its machine.")
+    }
     if line.isSkewed, let skew = line.skewMilliseconds {
       let seconds = "\(skew.magnitude / 1_000).\(skew.magnitude % 1_000 / 100) s"
       warnings.append("the clock of \(line.address) is \(seconds) \(skew > 0 ? "ahead of" : "behind") the others'.")

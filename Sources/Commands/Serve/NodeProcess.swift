@@ -29,6 +29,7 @@ enum NodeProcess {
   static func run(_ configuration: Configuration, options: String, reread: @escaping () throws -> Configuration)
     -> Int32
   {
+    CrashReports(in: configuration.dataDirectory).saveHere(asJSON: configuration.logging.format == .json)
     releaseFreedMemoryInBackground()
     let tools = checkedTools(configuration.services[EncodingSettings.self])
     let loop = Loop()
@@ -86,7 +87,7 @@ enum NodeProcess {
       configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
       authenticator: authenticator, onStorageFailure: storageFailed)
     roleSource = node
-    let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
+    let process = ProcessReader(clock: loop, folder: configuration.dataDirectory)
     let services = try NodeServices(
       node: node, modules: modules, process: { process.figures }, secretLine: SecretFile.line)
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.

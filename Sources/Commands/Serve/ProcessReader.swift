@@ -3,10 +3,18 @@
 import Glibc
 import LocalSystem
 import Web
+import World
 
 public struct ProcessReader {
   /// Since the Unix epoch.
-  var startMicroseconds: Int64
+  private let startMicroseconds: Int64
+  private let lastCrashSeconds: Int64
+
+  /// - Parameter folder: has the reports of earlier crashes.
+  public init(clock: any Clock, folder: String) {
+    startMicroseconds = clock.wallMicroseconds
+    lastCrashSeconds = CrashReports(in: folder).lastSeconds
+  }
 
   /// Nil where there is no /proc.
   public var figures: ProcessFigures? {
@@ -22,6 +30,6 @@ public struct ProcessReader {
       cpuSeconds: (user + system) / Double(sysconf(Int32(_SC_CLK_TCK))), residentBytes: residentPages * 4096,
       virtualBytes: virtualBytes, openFiles: Files.names(in: "/proc/self/fd").count,
       maxOpenFiles: Int(clamping: limit.rlim_cur),
-      startSeconds: Double(startMicroseconds) / 1_000_000)
+      startSeconds: Double(startMicroseconds) / 1_000_000, lastCrashSeconds: lastCrashSeconds)
   }
 }

@@ -91,8 +91,8 @@ public struct ServedNode {
     for line in lastLog.reversed() {
       let facts = LogLine.facts(of: line)
       if facts["event"] == "serving" || facts["event"] == "stopped" { return nil }
-      guard facts["level"] == "error", let event = facts["event"] else { continue }
-      return [event, facts["why"]].compactMap(\.self).joined(separator: ": ")
+      guard facts["level"] == "error", let event = facts["event"], event != CrashReports.stackEvent else { continue }
+      return [event, facts["why"] ?? facts["signal"]].compactMap(\.self).joined(separator: ": ")
     }
     return nil
   }

@@ -8,6 +8,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
+  case crashNotices
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -50,6 +51,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .parallelEncodes: (4, "Parallel analysis and audio in encode jobs")
     case .cpuLimitFailures: (4, "A failure code for an encode's CPU limit")
     case .largeFleets: (4, "More than 500 edges, edges above 16 TiB, and check-ins by region")
+    case .crashNotices: (5, "Other nodes' crashes in marquee status")
     }
   }
 

@@ -4,6 +4,7 @@
 // are blocked, so that the loop's thread gets them.
 
 import Base
+import CCrash
 import Glibc
 import Synchronization
 import World
@@ -103,6 +104,7 @@ public final class Threads: Workers {
     let result = unsafe pthread_create(
       &thread, nil,
       { argument in
+        crash_prepare_thread()
         if let argument = unsafe argument {
           unsafe Unmanaged<ThreadPool>.fromOpaque(argument).takeRetainedValue().work()
         }

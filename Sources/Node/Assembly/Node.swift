@@ -168,6 +168,7 @@ public final class Node {
       isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
     vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
     vitals.endpoints = endpoints.local
+    if metadata.snapshot.level.allows(.crashNotices) { vitals.lastCrashSeconds = services?.lastCrashSeconds ?? 0 }
     return vitals
   }
 

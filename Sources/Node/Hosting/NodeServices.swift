@@ -24,6 +24,8 @@ public final class NodeServices {
   private let readiness: Readiness
   private let api: HTTPListener
   private let admin: HTTPListener
+  /// Since 1970; 0 if this node has not crashed.
+  let lastCrashSeconds: Int64
 
   /// - Parameters:
   ///   - process: what the system says of this process, asked for the metrics.
@@ -34,6 +36,7 @@ public final class NodeServices {
     secretLine: @escaping (_ path: String) throws -> String = { _ in "" }
   ) throws {
     self.node = node
+    lastCrashSeconds = process()?.lastCrashSeconds ?? 0
     let external =
       node.configuration.externalStore.isEnabled
       ? ExternalStoreService(node: node, tables: modules.tables, secretLine: secretLine) : nil

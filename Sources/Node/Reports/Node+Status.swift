@@ -39,6 +39,7 @@ extension Node {
       report.lines[index].isBehind = repairs.missedWrites.behind.contains(host)
       let repaired = host == local ? repairs.oldestRepairSeconds : repairs.missedWrites.oldestRepairSeconds(of: host)
       report.lines[index].oldestUnrepairedSeconds = age(ofRepairAt: repaired)
+      report.lines[index].crashedAtMilliseconds = recentCrashMilliseconds(of: host)
       guard let vitals = membership.vitals.vitals(of: host) else { continue }
       report.lines[index].isClockRefused = vitals.isClockRefused
       report.lines[index].rows = vitals.rows == .whole ? .whole : vitals.rows == .lost ? .lost : .rebuilding
@@ -47,6 +48,15 @@ extension Node {
     report.dataDirectory = configuration.dataDirectory
     report.seedTroubles = membership.seedTroubles.map { "\($0.seed): \($0.why)" }
     return report
+  }
+
+  private func recentCrashMilliseconds(of host: UUID) -> Int64? {
+    let week: Int64 = 7 * 86_400
+    let isLocal = host == metadata.snapshot.localHostID
+    guard let seconds = isLocal ? services?.lastCrashSeconds : membership.vitals.vitals(of: host)?.lastCrashSeconds,
+      seconds > 0, abs(world.clock.wallSeconds - seconds) < week
+    else { return nil }
+    return seconds * 1_000
   }
 
   /// Sent to other nodes and received from them since the start.

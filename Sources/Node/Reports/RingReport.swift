@@ -45,6 +45,8 @@ public struct RingReport: Equatable, Sendable {
     public var isBehind = false
     /// The time since its least recently repaired range was repaired; nil if that is not known.
     public var oldestUnrepairedSeconds: Int64?
+    /// When it last crashed, since 1970; nil unless that was recently.
+    public var crashedAtMilliseconds: Int64?
 
     /// Whether its clock is worth a warning.
     public var isSkewed: Bool { (skewMilliseconds ?? 0).magnitude > VitalsExchange.warnedMicroseconds / 1_000 }
@@ -178,6 +180,7 @@ extension RingReport.Line: APIObject {
     field("clock_refused", &isClockRefused)
     field("rows", &rows)
     field("behind", &isBehind)
+    field("crashed_at_ms", &crashedAtMilliseconds, "Its last crash within seven days.", presence: .nullable)
     field("oldest_unrepaired_seconds", &oldestUnrepairedSeconds, presence: .nullable)
   }
 }

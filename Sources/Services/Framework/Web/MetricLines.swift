@@ -61,6 +61,9 @@ public struct MetricLines {
     process("open_fds", "gauge", "Open file descriptors.", "\(figures.openFiles)")
     process("max_fds", "gauge", "Limit on open file descriptors.", "\(figures.maxOpenFiles)")
     process("start_time_seconds", "gauge", "Start time of the process, as a Unix timestamp.", "\(figures.startSeconds)")
+    gauge(
+      "last_crash_timestamp_seconds", "Time of the newest crash report, as a Unix timestamp; 0 if there is none.",
+      Int(figures.lastCrashSeconds))
   }
 
   private mutating func process(_ name: String, _ type: String, _ help: String, _ value: String) {

@@ -7,9 +7,12 @@ public struct ProcessFigures: Sendable {
   var maxOpenFiles: Int
   /// Since the Unix epoch.
   var startSeconds: Double
+  /// When an earlier run last crashed, since the Unix epoch; 0 if none did.
+  public var lastCrashSeconds: Int64
 
   public init(
-    cpuSeconds: Double, residentBytes: Int, virtualBytes: Int, openFiles: Int, maxOpenFiles: Int, startSeconds: Double
+    cpuSeconds: Double, residentBytes: Int, virtualBytes: Int, openFiles: Int, maxOpenFiles: Int, startSeconds: Double,
+    lastCrashSeconds: Int64 = 0
   ) {
     self.cpuSeconds = cpuSeconds
     self.residentBytes = residentBytes
@@ -17,5 +20,6 @@ public struct ProcessFigures: Sendable {
     self.openFiles = openFiles
     self.maxOpenFiles = maxOpenFiles
     self.startSeconds = startSeconds
+    self.lastCrashSeconds = lastCrashSeconds
   }
 }

@@ -62,6 +62,8 @@ public struct Vitals: Equatable, Sendable {
   public var levelWaitSeconds: UInt32 = 0
   public var recovery = Recovery()
   public var endpoints = Endpoints()
+  /// Since 1970; 0 if it has not crashed. It needs `FeatureGate.crashNotices`.
+  public var lastCrashSeconds: Int64 = 0
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -81,9 +83,10 @@ extension Vitals: ByteCodable {
     for seconds in [recovery.repairedSeconds, recovery.hintSeconds, recovery.batchSeconds] { writer.seconds(seconds) }
     writer.varint(recovery.loss)
     writer.varint(recovery.acknowledgedLoss)
-    guard endpoints != Endpoints() else { return }
+    guard endpoints != Endpoints() || lastCrashSeconds != 0 else { return }
     writer.lengthPrefixed(endpoints.driverAddress)
     writer.uint16(endpoints.mediaPort)
+    if lastCrashSeconds != 0 { writer.seconds(lastCrashSeconds) }
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -103,5 +106,6 @@ extension Vitals: ByteCodable {
     if reader.isAtEnd { return }
     endpoints.driverAddress = try reader.lengthPrefixedString(max: 64)
     endpoints.mediaPort = try reader.uint16()
+    if !reader.isAtEnd { lastCrashSeconds = try reader.seconds() }
   }
 }
