@@ -16,6 +16,7 @@ enum EdgeProcess {
 
   /// Runs an edge until SIGTERM or SIGINT; returns the exit status.
   static func run(_ configuration: EdgeConfiguration) -> Int32 {
+    ReloadSignal.hold()
     CrashReports(in: configuration.cacheDirectory).saveHere(asJSON: configuration.logging.format == .json)
     let loop = Loop()
     defer { loop.shutDown() }
@@ -43,7 +44,7 @@ enum EdgeProcess {
       transfers: client(threads: transferThreads), log: log
     ) { process.figures }
     stopOnSignals(edge, loop: loop, log: log)
-    loop.onSignal(.hangUp) { world.wire.reloadSecurity() }
+    ReloadSignal.handle(on: loop) { world.wire.reloadSecurity() }
     var status: Int32 = 0
     world.spawner.spawn {
       do {

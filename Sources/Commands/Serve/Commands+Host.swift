@@ -28,9 +28,12 @@ extension Command {
             help: "Replaces a dead machine: its rack, or its nodes' addresses or host IDs, separated by commas."),
         ],
         notes:
-          "New nodes join the cluster together, in one move. SIGTERM drains and stops them all. A node that was"
-          + " stopped deliberately, or has left the cluster, is not restarted.",
-        run: { try HostCommands($0).up(replacing: $0.text("--replace")) }),
+          "New nodes join the cluster together, in one move. SIGTERM drains and stops them all, and SIGHUP is passed"
+          + " to them. A node that was stopped deliberately, or has left the cluster, is not restarted.",
+        run: {
+          ReloadSignal.hold()
+          return try HostCommands($0).up(replacing: $0.text("--replace"))
+        }),
       .reporting(
         ["host", "status"], "Shows whether this machine's nodes are running and responding.", options: [configuration]
       ) {
@@ -210,6 +213,10 @@ private final class HostWatch {
         isStopping = true
         for each in watched { each.node.process.terminate() }
       }
+    }
+    ReloadSignal.handle(on: loop) { [self] in
+      log.info("passing SIGHUP to the nodes")
+      for each in watched { each.node.process.signal(SIGHUP) }
     }
     let timer = loop.every(Self.interval) { [self] in look() }
     look()

@@ -23,6 +23,7 @@ extension Command {
         ],
         notes: "`marquee config` prints a commented configuration to start from.",
         run: { arguments in
+          ReloadSignal.hold()
           let path = Files.absolute(arguments.text("--config") ?? "")
           let address = arguments.text("--address")
           var configuration = try ConfigurationReader.load(path, address: address)

@@ -12,6 +12,7 @@ public final class LineLog: AdjustableLogSink {
   private static let lifecycleEvents = ["serving", "stopped"]
 
   private let clock: any Clock
+  private let rotation = LogRotation()
   private let format: Configuration.Logging.Format
   public var level: LogLevel
 
@@ -29,6 +30,7 @@ public final class LineLog: AdjustableLogSink {
     guard level >= self.level || Self.lifecycleEvents.contains(event) else { return }
     let time = CivilTime.timestampText(milliseconds: clock.wallMicroseconds / 1000, separator: "T")
     let all = [("time", time), ("level", "\(level)"), ("event", event)] + facts
+    rotation?.rotateIfFull()
     Console.error((format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n")
   }
 }

@@ -114,13 +114,11 @@ enum NodeProcess {
       try store.close()
       throw error
     }
-    if configuration.isSecured || configuration.externalStore.isEnabled {
-      warnOfSharedAuthority(configuration, log: log)
-      loop.onSignal(.hangUp) {
-        world.wire.reloadSecurity()
-        authenticator?.reload()
-        reload(services, from: reread, log: log)
-      }
+    warnOfSharedAuthority(configuration, log: log)
+    ReloadSignal.handle(on: loop) {
+      world.wire.reloadSecurity()
+      authenticator?.reload()
+      reload(services, from: reread, log: log)
     }
     loop.run()
     return status

@@ -1,0 +1,34 @@
+// Bounds the log file of a process that `Detached` has started. The process rotates it itself, between two lines, so no
+// line is lost or split.
+
+import Glibc
+import LocalSystem
+
+struct LogRotation {
+  /// Names the file that standard output and standard error go to.
+  static let variable = "MARQUEE_LOG_FILE"
+  private static let maxBytes = 32 << 20
+  private static let olderFiles = 4
+
+  private let path: String
+
+  /// Nil if something else keeps the log, such as the journal.
+  init?() {
+    guard let path = ProcessEnvironment.nonEmpty(Self.variable), Files.type(of: path) == S_IFREG else { return nil }
+    self.path = path
+  }
+
+  func rotateIfFull() {
+    var status = stat()
+    guard unsafe fstat(STDERR_FILENO, &status) == 0, status.st_size >= Self.maxBytes else { return }
+    // Nothing is renamed unless there is a new file to write to.
+    let fresh = "\(path).new"
+    let descriptor = unsafe open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o644)
+    guard descriptor >= 0 else { return }
+    defer { close(descriptor) }
+    let names = [fresh, path] + (1...Self.olderFiles).map { "\(path).\($0)" }
+    for (from, to) in zip(names, names.dropFirst()).reversed() { unsafe rename(from, to) }
+    dup2(descriptor, STDOUT_FILENO)
+    dup2(descriptor, STDERR_FILENO)
+  }
+}
