@@ -35,6 +35,8 @@ let profiled: Set<String> = [
   "Storage",
   "Titles", "Viewers", "Web", "World",
 ]
+/// The profile needs hidden compiler options, which another toolchain may lack.
+let usesProfile = Context.environment["MARQUEE_WITHOUT_PROFILE"] != "1"
 /// `Tools/record-profile` sets the variable.
 let profileFlag =
   Context.environment["MARQUEE_RECORDS_PROFILE"] == "1"
@@ -54,7 +56,7 @@ func releaseFlags(of module: Module) -> [String] {
   let unchecked = "-enforce-exclusivity=unchecked"
   guard onlySimulates else {
     let isUnchecked = ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix)
-    return (isUnchecked ? [unchecked] : []) + (profiled.contains(module.name) ? profileFlags : [])
+    return (isUnchecked ? [unchecked] : []) + (usesProfile && profiled.contains(module.name) ? profileFlags : [])
   }
   // The mutants' few runs would not repay the time that full optimisation takes.
   let isCold = coldWhenSimulating.contains(where: module.folder.hasPrefix)

@@ -6,7 +6,7 @@ extension Check {
   static func unusedFiles(_ files: [SourceFile], paths: [String]) -> [Finding] {
     let candidates = paths.filter { path in
       ["Cluster/", "Tools/"].contains(where: { path.hasPrefix($0) })
-        && ![".swift", ".md"].contains(where: { path.hasSuffix($0) }) && !path.hasPrefix("Tools/spikes/")
+        && ![".swift", ".md"].contains(where: { path.hasSuffix($0) })
         && !path.hasPrefix("Cluster/Processes/test_")  // pytest finds these by their names
     }
     let codeFolders = Set(paths.filter { $0.hasSuffix(".py") || $0.hasSuffix(".swift") }.map(parent))
