@@ -34,7 +34,7 @@ extension Command {
     try makeHashingDeterministic()
     let jobs = try arguments.integer("--jobs", in: 1...64, default: 1)
     let runs = try SimulatorRuns(arguments)
-    return jobs == 1 ? runs.run() : try SimulatorRuns.side(jobs)
+    return try jobs == 1 ? runs.run() : SimulatorRuns.side(jobs)
   }
 
   /// Sets and dictionaries must be walked in the same order in every run: the runtime reads that from the environment

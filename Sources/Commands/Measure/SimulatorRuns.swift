@@ -58,11 +58,10 @@ struct SimulatorRuns {
   }
 
   /// - Returns: the exit status.
-  func run() -> Int32 {
+  func run() throws -> Int32 {
     Invariants.beginChecking()
     if asksSometimes { RarePaths.beginCounting() }
-    var failed = 0
-    var ran = 0
+    var tally = RunTally()
     let end: Int
     let seeds: [SimulatorSeed]?
     switch extent {
@@ -70,18 +69,19 @@ struct SimulatorRuns {
     case .untilSeconds(let limit): (end, seeds) = (seconds + limit, nil)
     }
     var index = offset
-    while index < seeds?.count ?? .max, seconds < end, failed == 0 || !endsAtFailure {
-      let report = run(seeds?[index] ?? SimulatorSeed(number: first + UInt64(index), overrides: overrides))
-      ran += 1
-      if !report.problems.isEmpty { failed += 1 }
+    while index < seeds?.count ?? .max, seconds < end, tally.failed == 0 || !endsAtFailure {
+      let seed = seeds?[index] ?? SimulatorSeed(number: first + UInt64(index), overrides: overrides)
+      let work = { RunTally(ran: 1, failed: run(seed).problems.isEmpty ? 0 : 1, taken: RarePaths.taken).text }
+      // A single seed stays in this process, where a debugger or a profiler sees it.
+      let text = try seeds?.count == 1 ? work() : ChildRun.text(of: work)
+      for line in text.split(separator: "\n") { tally.add(line: line) }
       index += stride
     }
     if stride > 1 {
-      for (path, count) in RarePaths.taken { Console.line("sometimes \(count) \(path)") }
-      Console.line("ran \(ran) \(failed)")
+      Console.out(tally.text)
       return 0
     }
-    return Self.finish(ran: ran, failed: failed, taken: asksSometimes ? RarePaths.taken : nil)
+    return Self.finish(ran: tally.ran, failed: tally.failed, taken: asksSometimes ? tally.taken : nil)
   }
 
   private func run(_ seed: SimulatorSeed) -> RunReport {
@@ -142,9 +142,7 @@ struct SimulatorRuns {
       }
       unsafe pipes.append(pipe)
     }
-    var taken: [String: UInt64] = [:]
-    var ran = 0
-    var failed = 0
+    var tally = RunTally()
     var isBroken = false
     while unsafe !pipes.isEmpty {
       for index in (0..<(unsafe pipes.count)).reversed() {
@@ -152,18 +150,10 @@ struct SimulatorRuns {
           if unsafe pclose(unsafe pipes.remove(at: index)) != 0 { isBroken = true }
           continue
         }
-        let parts = line.split(separator: " ", maxSplits: 2)
-        if parts.count == 3, parts[0] == "sometimes", let count = UInt64(parts[1]) {
-          taken[String(parts[2]), default: 0] += count
-        } else if parts.count == 3, parts[0] == "ran", let more = Int(parts[1]), let bad = Int(parts[2]) {
-          ran += more
-          failed += bad
-        } else {
-          Console.line(line)
-        }
+        if !tally.add(line: line[...]) { Console.line(line) }
       }
     }
-    let status = finish(ran: ran, failed: failed, taken: asksSometimes ? taken : nil)
+    let status = finish(ran: tally.ran, failed: tally.failed, taken: asksSometimes ? tally.taken : nil)
     // A process that trapped has said so on standard error.
     return isBroken ? 1 : status
   }
