@@ -104,7 +104,6 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   @Test func securityIsTaken() throws {
     let plain = try read(least).resolved(folder: "/etc", secret: [])
     #expect(plain.clientSecurity == .plain && plain.internodeSecurity == .plain && plain.authentication == .allowAll)
-    #expect(!plain.isSecured)
     let text =
       least + "authenticator: PasswordAuthenticator\ncredentials_file: users\n"
       + "client_encryption_options: {enabled: true, certificate: /a.pem, private_key: a.key, ca: ca.pem}\n"

@@ -185,12 +185,6 @@ public struct Configuration: Hashable, Sendable {
   /// Entries of `listen.httpProxies` that match nothing. Earlier releases started with them, so a node still does.
   public var unusableProxies: [String] { listen.httpProxies.filter { IPPrefix($0) == nil } }
 
-  /// Whether there are files of keys or passwords that may change while the node runs.
-  public var isSecured: Bool {
-    [clientSecurity, webSecurity, adminSecurity, internodeSecurity].contains { $0 != .plain }
-      || authentication == .password || !tokenSecret.isEmpty
-  }
-
   /// The nodes' CA file, if it is also the one for clients of CQL or of the admin listener.
   public var authoritySharedWithClients: String? {
     guard case .tls(let nodes) = internodeSecurity, !nodes.authorityFile.isEmpty else { return nil }
