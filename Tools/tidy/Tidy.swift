@@ -52,7 +52,6 @@ enum Check {
 
   /// Text that people wrote; not what tools make.
   static func isChecked(_ path: String) -> Bool {
-    if path.hasPrefix("Tools/spikes/") { return false }  // measurements, kept as they were run
     let kinds = [".swift", ".md", ".sh", ".py", ".yaml", ".cql", ".c", ".h", ".cc", ".modulemap"]
     if kinds.contains(where: { path.hasSuffix($0) }) { return true }
     let name = path.split(separator: "/").last ?? ""

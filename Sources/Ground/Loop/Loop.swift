@@ -7,7 +7,7 @@
 //
 // libuv gives epoll, the clock of its timers, wake-ups, child processes and signals. Sockets are read and
 // written by our own recv and send on `uv_poll` handles: that puts sendfile, half-closed connections and the
-// one bounded read a turn into our hands (Tools/spikes/loop-streams compares it with `uv_tcp`).
+// one bounded read a turn into our hands.
 
 import Base
 import CUV

@@ -7,7 +7,7 @@
 // prefers this executor as its task executor: so children of task groups, `async let`, and closures that
 // lost their caller's actor (6.3.1 loses it for any closure with a capture list) come back to this ring
 // and not to Dispatch's pool. A job is run as isolated to the actor and under the preference, which makes a
-// switch between the two free. Measured (Tools/spikes/loop-async): nothing goes to the global executor, and
+// switch between the two free. Measured: nothing goes to the global executor, and
 // a suspension costs 0.4 us.
 //
 // The same type serves the simulator, which drains it under its virtual clock.

@@ -108,7 +108,7 @@ private func tree(_ files: KeyValuePairs<String, String>) -> [SourceFile] {
       "Tools/other.py": "lone.py is other.py", "Tools/README.md": "`Tools/run`, `Tools/list.txt`",
       "Tools/lone.py": "lone.py",
     ])
-    let paths = files.map(\.path) + ["Tools/list.txt", "Tools/data/a.zip", "Tools/rest/a.bin", "Tools/spikes/a.cc"]
+    let paths = files.map(\.path) + ["Tools/list.txt", "Tools/data/a.zip", "Tools/rest/a.bin"]
     // A file's own name in itself is no use, nor is a word that is not imported.
     #expect(
       Check.unusedFiles(files.filter { $0.path != "Tools/other.py" }, paths: paths).map(\.path).sorted() == [
