@@ -49,7 +49,8 @@ def test_the_package_has_what_a_machine_needs(directory):
         assert "\nSystemCallFilter=mincore\n" in unit.read_text(), unit.name
 
     binary = tree / "usr/bin/marquee"
-    assert ".symtab" not in run("readelf", "--sections", binary)
+    sections = run("readelf", "--sections", binary)
+    assert ".symtab" in sections and ".debug_info" not in sections
     notices = (tree / "usr/share/doc/marquee/copyright").read_text().replace(",", " ").split()
     libraries = re.findall(r"Shared library: \[(lib[\w+]+)", run("readelf", "--dynamic", binary))
     assert "libssl" in libraries
