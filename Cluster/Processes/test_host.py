@@ -186,3 +186,37 @@ def test_a_machine_is_checked_replaced_and_removed_as_one(directory):
     finally:
         for host in hosts:
             host.end()
+
+
+def test_sighup_reloads_every_node_and_full_logs_are_rotated(directory):
+    host = Host(directory / "m1", [1, 2])
+    logs = [host.directory / "data" / node / "node.log" for node in host.addresses]
+    try:
+        host.up()
+        # The nodes are still starting.
+        wait_until(lambda: logs[1].with_name("pid").exists(), 30, "the nodes are started")
+        pids = [host.pid(1), host.pid(2)]
+        host.watch.send_signal(signal.SIGHUP)
+        wait_until(are_well(2), 60, "the nodes see one another")
+        wait_until(lambda: all("reloaded the token" in log.read_text() for log in logs), 30, "the signal was kept")
+
+        for number in range(1, 5):
+            logs[0].with_name(f"node.log.{number}").write_text(f"older {number}")
+        os.truncate(logs[0], 32 << 20)
+        secret = directory / "secret"
+        secret.write_text("another secret, which replaces the first one\n")
+
+        def accepts_it(node):
+            command = [MARQUEE, "work", "list", "--node", node, "--secret-file", secret]
+            return subprocess.run(command, capture_output=True, timeout=30).returncode == 0
+
+        assert not any(map(accepts_it, host.addresses))
+        host.watch.send_signal(signal.SIGHUP)
+        wait_until(lambda: all(map(accepts_it, host.addresses)), 30, "both nodes have the new secret")
+        assert host.watch.poll() is None and [host.pid(1), host.pid(2)] == pids
+        newest, full, *older = sorted(logs[0].parent.glob("node.log*"))
+        assert newest.read_text().startswith("time=") and "reloaded the token" in newest.read_text()
+        assert full.stat().st_size >= 32 << 20
+        assert [file.read_text() for file in older] == ["older 1", "older 2", "older 3"]
+    finally:
+        host.end()

@@ -32,6 +32,8 @@ NOT_RUN_HERE.add("index verify")
 NOT_RUN_HERE.add("staff confirm")
 # It needs a job that has failed halfway; test_long_titles.py reads its JSON.
 NOT_RUN_HERE.add("job retry")
+# test_crashes.py reads its JSON.
+NOT_RUN_HERE.add("bug-report")
 
 
 def field_names(value):

@@ -6,6 +6,7 @@ import Connect
 import Crypto
 import LocalSystem
 import Nodetool
+import Serve
 import World
 
 extension Command {
@@ -27,17 +28,7 @@ extension Command {
           + " 8760 > metrics-token",
         token),
       .reporting(["version"], "Prints the version, the commit, and the newest data format and feature level.") { _ in
-        let newest = FeatureLevel.newest
-        return CommandResult(
-          .object([
-            "version": .string(Release.version), "commit": .string(Release.commit),
-            "data_format": .integer(Int64(newest.number)), "feature_level": .integer(Int64(newest.number)),
-            "oldest_feature_level": .integer(Int64(FeatureLevel.initial.number)),
-          ]),
-          lines: [
-            "marquee \(Release.version)", "commit \(Release.commit)", "format \(newest) (opens formats 1 to \(newest))",
-            "level \(newest) (runs at feature levels \(FeatureLevel.initial) to \(newest))",
-          ])
+        CommandResult(Release.json, lines: Release.lines)
       },
       .reporting(
         ["nodetool"], "Shows the equivalent of a nodetool command.", positions: ["[COMMAND]"],

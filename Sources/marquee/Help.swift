@@ -42,7 +42,7 @@ enum Help {
       title: "Operate a cluster",
       topics: [
         Topic("status ring", "Show the nodes and their tokens"),
-        Topic("doctor canary", "Review a node's setup; show its self-probes"),
+        Topic("doctor canary bug-report", "Review a node's setup and probes; report a bug"),
         Topic("schema upgrade", "Apply the schema; manage a rolling upgrade"),
         Topic("decommission removenode", "Remove a live node, or a dead one"),
         Topic("repair compact work", "Reconcile replicas; free space; list all work"),

@@ -65,7 +65,7 @@ extension ConfigurationReader {
 
 extension ConfigurationFile {
   /// The same for one node of a machine, whose folder has its address for a name.
-  func ofNode(at address: String?) throws(CommandFailure) -> ConfigurationFile {
+  public func ofNode(at address: String?) throws(CommandFailure) -> ConfigurationFile {
     guard let address else {
       guard hostAddresses.isEmpty else {
         throw CommandFailure(

@@ -63,6 +63,17 @@ extension ConfigurationFile {
     return Dictionary(pairs) { first, _ in first }
   }
 
+  /// The keys that differ from their defaults. Only numbers, flags and choices are shown, since text may be private.
+  public func shareableSettings(as format: ConfigurationFormat) -> [String] {
+    let defaults = ConfigurationFile()
+    return format.keys.filter { written($0) != defaults.written($0) }.map { key in
+      switch key.kind {
+      case .text, .address, .addresses, .names: "\(key.path): [omitted]"
+      case .flag, .choice, .integer, .mebibytes, .share, .durability: "\(key.path): \(written(key))"
+      }
+    }
+  }
+
   private static func accepted(_ kind: ConfigurationKey.Kind) -> String {
     switch kind {
     case .flag: "true, false"

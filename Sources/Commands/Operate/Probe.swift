@@ -103,9 +103,14 @@ public struct Probe {
     return RingReport(json)
   }
 
+  /// Empty if the node does not answer.
+  public func metrics(_ admin: Connection) async -> [UInt8] {
+    await get("/metrics", admin, identity.headers(scope: "metrics", world))?.body ?? []
+  }
+
   /// One of the node's metrics that has no labels; nil if it does not answer.
   public func metric(_ name: String, _ admin: Connection) async -> Int? {
-    let body = await get("/metrics", admin, identity.headers(scope: "metrics", world))?.body ?? []
+    let body = await metrics(admin)
     let head = "marquee_\(name) ".utf8
     let line = body.split(separator: UInt8(ascii: "\n")).first { $0.starts(with: head) }
     return line.flatMap { Int(String(decoding: $0.dropFirst(head.count), as: UTF8.self)) }

@@ -4,7 +4,7 @@ import Base
 import CLI
 import Node
 
-struct RingText {
+public struct RingText {
   enum Grouping: String {
     case node, machine
   }
@@ -14,6 +14,8 @@ struct RingText {
   private static let maxMachineWarnings = 20
 
   var report: RingReport
+
+  public init(report: RingReport) { self.report = report }
 
   /// Share of all tokens that a node's ranges cover as its datacenter's first replica, in percent, by address.
   var ownership: [String: Double] { Self.ownership(report.lines) }
@@ -45,7 +47,7 @@ struct RingText {
     ])
   }
 
-  var status: String {
+  public var status: String {
     let isLarge = report.lines.count > Self.maxListedNodes && report.machines.count > datacenters.count
     return status(by: isLarge ? .machine : .node)
   }

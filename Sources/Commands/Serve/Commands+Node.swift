@@ -47,6 +47,7 @@ extension Command {
           "Also loads the secrets, certificates and other files that it names, so run it as the node's user. It"
           + " opens no port and changes nothing. Exits with 1 if there is a problem."
       ) { ConfigurationCheck(path: Files.absolute($0.words[0])).result },
+      BugReport.command,
     ]
   }
 }

@@ -36,7 +36,7 @@ struct ConfigurationCheck {
     }
   }
 
-  private static func isOfEdge(_ path: String) -> Bool {
+  static func isOfEdge(_ path: String) -> Bool {
     let lines = (try? Files.decodedText(path))?.text.split(whereSeparator: \.isNewline) ?? []
     return lines.contains { $0.hasPrefix("cache_directory:") }
   }

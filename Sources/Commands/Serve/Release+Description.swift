@@ -1,0 +1,25 @@
+// What `marquee version` and a bug report say about this binary.
+
+import Base
+import LocalSystem
+
+extension Release {
+  public static var lines: [String] {
+    let newest = FeatureLevel.newest
+    return [
+      "marquee \(version)", "commit \(commit)", "format \(newest) (opens formats 1 to \(newest))",
+      "level \(newest) (runs at feature levels \(FeatureLevel.initial) to \(newest))",
+    ]
+  }
+
+  public static var json: JSON {
+    func number(_ level: FeatureLevel) -> JSON { .integer(Int64(level.number)) }
+    let features = FeatureGate.allCases.map {
+      JSON.object(["name": .string($0.rawValue), "level": number($0.level), "summary": .string($0.summary)])
+    }
+    return .object([
+      "version": .string(version), "commit": .string(commit), "data_format": number(.newest),
+      "feature_level": number(.newest), "oldest_feature_level": number(.initial), "features": .array(features),
+    ])
+  }
+}
