@@ -83,9 +83,9 @@ def test_the_installed_binary_names_the_faulting_function(node):
 def test_a_worker_thread_reports_its_fault(node):
     pid = node.start()
     load_schemas()
-    plant(pid, r"\$s6Crypto\w*Scrypt\w*derive\w*", "overflow")
+    plant(pid, r"\$s6Crypto6scrypt\w*", "overflow")
     answers(f"http://{address(1)}:8080/api/v1/accounts", {"email": EMAIL, "password": "analytical engine"})
-    assert "Scrypt" in node.report(signal.SIGSEGV)[1][2]["function"]
+    assert "Crypto.scrypt(" in node.report(signal.SIGSEGV)[1][2]["function"]
 
 
 def test_a_report_needs_no_free_descriptor_no_log_and_no_binary_on_disk(node):
@@ -103,8 +103,9 @@ def test_a_report_needs_no_free_descriptor_no_log_and_no_binary_on_disk(node):
 def test_the_next_start_and_a_bug_report_tell_of_a_crash(directory):
     settings = f"billing: {{provider: test, event_urls: 'http://ada:{SECRET}@127.0.0.1:1/{EMAIL}', "
     settings += f"event_secret_file: {private_file(directory / EMAIL, SECRET)}}}\nlogging: {{level: debug}}\n"
-    with running_cluster(directory / "cluster", 2, settings) as cluster:
+    with running_cluster(directory, 2, settings) as cluster:
         folder = cluster.directory / "node-2"
+        load_schemas()
         cluster.hire("plantedname", "support", SECRET)
         account = {"email": EMAIL, "password": SECRET}
         assert request("POST", f"http://{address(2)}:8080/api/v1/accounts", account)[0] == 201
