@@ -7,7 +7,8 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent.parent
+from package_modules import ROOT, module_of
+
 COPY = (ROOT / ".build" / "mutants").resolve()
 SIMULATOR = COPY / ".build" / "release" / "marquee"
 UNIT_TESTS = COPY / ".build-unit" / "debug" / "marqueePackageTests.xctest"
@@ -82,7 +83,7 @@ def swift_build(product: Path, modules: str, *options: str) -> None:
 
 def build(mutants: list[Mutant]) -> None:
     update_copy()
-    if tested := sorted({Path(mutant.file).parent.name for mutant in mutants if mutant.test}):
+    if tested := sorted({module_of(mutant.file) for mutant in mutants if mutant.test}):
         swift_build(UNIT_TESTS, ",".join(tested), "--build-tests")
     if not all(mutant.test for mutant in mutants):
         swift_build(SIMULATOR, "marquee", "--configuration", "release", "--product", "marquee")
