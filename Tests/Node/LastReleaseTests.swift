@@ -13,8 +13,7 @@ import Testing
 
 @Suite struct LastReleaseTests {
   private static func recording() throws -> [UInt8] {
-    let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-    let file = try #require(unsafe fopen("\(root)/Cluster/last-release.messages", "r"))
+    let file = try #require(unsafe fopen("Cluster/last-release.messages", "r"))
     defer { unsafe fclose(file) }
     var bytes: [UInt8] = []
     while case let byte = unsafe fgetc(file), byte != EOF { bytes.append(UInt8(truncatingIfNeeded: byte)) }

@@ -283,7 +283,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   }
 
   @Test func theTopologiesAreWhatIsWritten() throws {
-    let folder = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/") + "/Cluster/topologies"
+    let folder = "Cluster/topologies"
     #expect(try Files.text("\(folder)/one-node.yaml") == ConfigurationFile.sample)
     #expect(try Files.text("\(folder)/node-2-of-three.yaml") == ClusterLayout.text(node: 2, of: .init(nodes: 3)))
   }

@@ -41,9 +41,7 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
 
 /// The project's own.
 private let importTable = ModuleRule.table(
-  inPackage: (try? String(
-    contentsOfFile: "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/Package.swift",
-    encoding: .utf8)) ?? "")
+  inPackage: (try? String(contentsOfFile: "Package.swift", encoding: .utf8)) ?? "")
 
 @Suite struct ImportTests {
   private func imports(_ file: SourceFile) -> [Finding] { Check.imports(file, table: importTable) }

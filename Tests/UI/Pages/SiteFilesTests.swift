@@ -55,7 +55,7 @@ import Testing
   }
 
   private func serverTexts() throws -> [Substring] {
-    let sources = #filePath.replacing("Tests/UI/Pages/SiteFilesTests.swift", with: "Sources/")
+    let sources = FileManager.default.currentDirectoryPath + "/Sources/"
     let call = try NSRegularExpression(pattern: #"(?<!\w)t\(\s*"(.*?)""#)
     return try FileManager.default.subpathsOfDirectory(atPath: sources).filter {
       $0.hasSuffix(".swift") && ($0.hasPrefix("Services/") || $0.hasPrefix("UI/"))
