@@ -47,6 +47,9 @@ compile() {
   if [ -f "$jemalloc" ]; then LD_PRELOAD=$jemalloc MALLOC_CONF=thp:always "$@"; else "$@"; fi
 }
 
+# cached BUILD PRODUCT... -- COMMAND...: compiles, unless the build cache has the products.
+cached() { compile python3 "$root/Tools/testing/cached_build.py" "$@"; }
+
 # Filters the output of `swift build`. SwiftPM's own counter grows as it goes, so it cannot tell how much is left.
 # show_build_progress MODULES
 show_build_progress() {
@@ -75,7 +78,7 @@ link_tools() {
   done
 }
 
-# Builds the commit in Cluster/last-release once, and names its binary in $MARQUEE_LAST_RELEASE.
+# Builds the commit in Cluster/last-release once on a machine, and names its binary in $MARQUEE_LAST_RELEASE.
 build_last_release() {
   local release old
   release=$(grep -v '^#' "$root/Cluster/last-release")
@@ -87,5 +90,9 @@ build_last_release() {
   git clone --quiet "$root" "$old"
   git -C "$old" checkout --quiet "$release"
   ln -s "$tools" "$old/.tools"
-  "$old/Tools/build"
+  find_swift || fail "no Swift toolchain: Tools/setup says how to get one"
+  cached last-release "$MARQUEE_LAST_RELEASE" -- \
+    env -u MARQUEE_ONLY -u MARQUEE_ONLY_SIMULATES -u MARQUEE_RECORDS_PROFILE -u MARQUEE_WITHOUT_PROFILE \
+    -u MARQUEE_WARNINGS_ARE_ERRORS -u MARQUEE_DEBUG_INFO MARQUEE_BUILD_CACHE=off "$old/Tools/build"
+  link_tools "$old/.build/release"
 }

@@ -6,7 +6,7 @@ deploy="$root/Cluster/deploy"
 
 build_for_installation() {
   MARQUEE_BUILD_ONLY=1 set_up
-  build_release
+  MARQUEE_BUILD_CACHE=off build_release
   local output
   output=$("$binary" version 2>&1) || fail "the binary does not run: $output
   Run Tools/setup, which installs missing libraries, and then Tools/build."

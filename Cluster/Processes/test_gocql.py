@@ -9,6 +9,7 @@ from pathlib import Path
 import clients
 import harness
 import pytest
+from build_cache import Build, provide
 from cluster import expect
 from test_clients import NODES, addresses
 
@@ -16,9 +17,16 @@ LIST = Path(__file__).with_name("gocql_suite.txt")
 OUTCOMES = {"PASS": "passes", "FAIL": "fails", "SKIP": "skips"}
 
 
+def build(program, verb, *words):
+    sources = {word for word in words if isinstance(word, Path)}
+    flags = [word for word in words if word not in sources]
+    description = Build("go", [program], clients.CLIENTS, lambda: sources, [verb, *flags], ["golang-*"])
+    provide(description, lambda: clients.go(program.parent, verb, "-o", program, *words))
+
+
 def client(directory):
     program = directory / "gocql_client"
-    clients.go(directory, "build", "-o", program, clients.CLIENTS / "gocql_client.go")
+    build(program, "build", clients.CLIENTS / "gocql_client.go")
     return program
 
 
@@ -64,7 +72,7 @@ def credentials_line(name, password):
 
 def suite(directory):
     program = directory / "gocql.test"
-    clients.go(directory, "test", "-vet=off", "-tags", "cassandra integration", "-c", "-o", program, "github.com/gocql/gocql")
+    build(program, "test", "-vet=off", "-tags", "cassandra integration", "-c", "github.com/gocql/gocql")
     return program
 
 

@@ -7,6 +7,8 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
+from build_cache import provide
+from cached_build import package_build
 from package_modules import ROOT, module_of
 
 COPY = (ROOT / ".build" / "mutants").resolve()
@@ -75,10 +77,15 @@ def swift_build(product: Path, modules: str, *options: str) -> None:
     print(f"mutants: building {modules}", flush=True)
     settings = {"MARQUEE_ONLY": modules, "MARQUEE_ONLY_SIMULATES": "1", "MARQUEE_WARNINGS_ARE_ERRORS": "0"}
     command = ["swift", "build", "--build-system", "native", "-debug-info-format", "none", *options]
-    command += ["--scratch-path", str(product.parent.parent)]
-    done = subprocess.run(command, cwd=COPY, env=os.environ | settings, capture_output=True, text=True)
-    if done.returncode != 0:
-        sys.exit(f"{done.stdout[-4000:]}{done.stderr[-4000:]}\nmutants: the build failed")
+    command += ["--scratch-path", product.parent.parent.name]
+    environment = os.environ | settings
+
+    def make() -> None:
+        done = subprocess.run(command, cwd=COPY, env=environment, capture_output=True, text=True)
+        if done.returncode != 0:
+            sys.exit(f"{done.stdout[-4000:]}{done.stderr[-4000:]}\nmutants: the build failed")
+
+    provide(package_build("mutants", [product], command, COPY, environment), make)
 
 
 def build(mutants: list[Mutant]) -> None:

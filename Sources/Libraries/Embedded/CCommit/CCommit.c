@@ -1,6 +1,6 @@
-// Tools/build overrides this symbol when it links, so that a new commit recompiles no Swift module.
+// Tools/build overwrites this section after linking, so that one build serves every commit with the same sources.
 #include "CCommit.h"
 
-__attribute__((weak)) const char marquee_commit_text[] = "unknown";
+__attribute__((used, section(".marquee_commit"))) const char marquee_commit_text[80] = "unknown";
 
 const char* marquee_commit(void) { return marquee_commit_text; }
