@@ -6,6 +6,7 @@ import tempfile
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
+import parts
 import peer_software
 import pytest
 from pool import Pool
@@ -31,6 +32,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--results", type=Path, help="a folder for the outcomes; tests that have passed there are left out"
     )
+    parser.addoption("--part", action="append", choices=parts.NAMES, help="only this part's tests; may be repeated")
     parser.addoption("--timeout", type=int, help="seconds for each test, instead of the usual limits")
     parser.addoption("--without-slow", action="store_true", help="leaves out the tests that are marked slow")
     parser.addoption(
@@ -67,6 +69,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         for mark, names in MARKS.items():
             if item.path.stem in names:
                 item.add_marker(mark)
+    if config.option.part:
+        items[:] = [item for item in items if parts.part_of(item.path.name) in config.option.part]
     # pytest now applies -k and -m.
     yield
     lacking = {item: peers for item in items if (peers := missing_peers(item))}

@@ -1,0 +1,28 @@
+"""Which part of `Tools/test --all` runs each process test. The part `upgrade` takes its tests by their mark."""
+
+# A file's name, without test_ and .py.
+FILES = {
+    "store": """
+        backup backup_bucket backup_clones backup_damage backup_history bad_clients cassandra clients clients_peers
+        clocks compaction compatibility conditional cql_features damage datacenter_cut datacenters drill
+        durability gocql growing host host_names hostile_peers large_reads latte levels migrate node nodetool
+        nodetool_layouts repair replica_death restarts restores ring roles scale scenarios schema_changes schema_races
+        security snapshots twin work
+    """,
+    "video": """
+        analysis_windows bad_clips bucket job_wait library long_titles masters media_cases media_store odd_clips
+        per_shot playready quick_first sandbox sources studio_video tracks
+    """,
+    "web": """
+        branding browser_support console desk devices downloads edge_failover edge_fleet edges engine_drivers
+        native_players pages players proxy proxy_pages site storefront television
+    """,
+}
+# It has all other files.
+DEFAULT = "services"
+NAMES = [*FILES, DEFAULT]
+
+
+def part_of(file_name: str) -> str:
+    name = file_name.removeprefix("test_").removesuffix(".py")
+    return next((part for part, names in FILES.items() if name in names.split()), DEFAULT)
