@@ -7,8 +7,8 @@ from typing import Any
 import billing
 import encodes
 import viewers
+from account_client import PASSWORD, ask, sign_up
 from cluster import TOOLS, Cluster, address, wait_until
-from test_accounts import PASSWORD, ask, sign_up
 from titles import beeps, ffmpeg, flashes
 
 Json = dict[str, Any]

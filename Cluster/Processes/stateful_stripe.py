@@ -13,7 +13,7 @@ from typing import Any
 
 from billing import Customer
 from cluster import ROOT, Cluster, address, cqlsh
-from test_billing import secret_file, serving
+from stub_server import secret_file, serving
 
 Object = dict[str, Any]
 CARD = {"brand": "visa", "last4": "4242", "exp_year": 2099, "exp_month": 1}

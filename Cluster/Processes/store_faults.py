@@ -10,10 +10,10 @@ from collections.abc import Callable
 from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
 
 import billing
+from account_client import PASSWORD, ask, race, sign_up
 from cassandra_peer import Cassandra
 from cluster import request
 from journey import Journey
-from test_accounts import PASSWORD, ask, race, sign_up
 
 NODES = (1, 2, 3)
 DEVICES = 9

@@ -1,6 +1,5 @@
 """Accounts over HTTP on real nodes: of many who want one e-mail address exactly one gets it, and of many devices that want
 to play no more do than the plan has streams, also where a node dies. MARQUEE_RACES says how many rounds there are."""
-import json
 import os
 import random
 import re
@@ -8,44 +7,18 @@ import socketserver
 import string
 import threading
 import uuid
-from concurrent.futures import ThreadPoolExecutor
 
 import harness
 import pytest
 import steady_inserts
-from cluster import address, cqlsh, expect, load_schemas, request, wait_until
+from account_client import PASSWORD, ask, race, sign_up
+from cluster import address, cqlsh, expect, load_schemas, wait_until
 
 ROUNDS = int(os.environ.get("MARQUEE_RACES", "4"))
 CLIENTS, STREAMS = 50, 2
 # Of the basic plan.
 DOWNLOADS = 5
 NODES = (1, 2, 3)
-PASSWORD = "correct horse battery"
-
-
-def ask(node, method, path, body=None, token=None):
-    """Status and JSON; 0 where the node did not answer."""
-    try:
-        status, _, text = request(method, f"http://{address(node)}:8080/api/v1{path}", body, token=token, seconds=30)
-    except OSError:
-        return 0, {}
-    return status, json.loads(text) if text else {}
-
-
-def race(wishes):
-    """All at once; their answers in order."""
-    gate = threading.Barrier(len(wishes))
-
-    def run(wish):
-        gate.wait()
-        return wish()
-
-    with ThreadPoolExecutor(len(wishes)) as pool:
-        return list(pool.map(run, wishes))
-
-
-def sign_up(node, email):
-    return ask(node, "POST", "/accounts", {"email": email, "password": PASSWORD, "country": "GB", "device": f"television {node}"})
 
 
 @pytest.mark.slow

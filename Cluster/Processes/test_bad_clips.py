@@ -4,9 +4,9 @@ import subprocess
 
 import harness
 import pytest
+from account_client import USER
 from cluster import MARQUEE, TOOLS, address, cqlsh, expect, load_schemas, request
 
-USER = "5b3d1e2a-94d3-4f6e-8a8e-5f1f0f1c9a01"
 PROFILE = "c7a5b0a4-6a39-4f5e-9f0b-0b8c5a9d7e02"
 
 

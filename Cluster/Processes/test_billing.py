@@ -1,51 +1,18 @@
 """Billing on real nodes, with the test provider."""
 import hashlib
 import hmac
-import http.server
 import json
-import threading
-from contextlib import contextmanager
 
 import harness
 import pytest
 import test_twin
+from account_client import PASSWORD, ask, sign_up
 from billing import CONFIGURATION, Customer, audit_at_rest
 from cluster import address, cqlsh, expect, load_schemas, request, wait_until
-from test_accounts import PASSWORD, ask, sign_up
+from stub_server import secret_file, serving
 
 SECRET = "what the events are signed with"
 EMAIL = "ada@example.org"
-
-
-def secret_file(directory, name, text):
-    file = directory / name
-    file.touch(0o600)
-    file.write_text(text)
-    return file
-
-
-@contextmanager
-def serving(handle):
-    """A server whose `handle(request, body)` gives status and bytes."""
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def answer(self):
-            status, body = handle(self, self.rfile.read(int(self.headers.get("Content-Length", 0))))
-            self.send_response(status)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = answer
-
-        def log_message(self, *_):
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            yield f"http://127.0.0.1:{server.server_port}"
-        finally:
-            server.shutdown()
 
 
 @pytest.mark.slow

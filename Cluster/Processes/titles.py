@@ -4,8 +4,8 @@ import re
 import subprocess
 import uuid
 
+from account_client import USER
 from cluster import TOOLS, StepFailed, address, expect, request, wait_until
-from test_bad_clips import USER
 
 API = f"http://{address(1)}:8080/api/v1"
 WORKERS = "encoding: {workers: 4}\n"
