@@ -118,14 +118,14 @@ def test_each_alert_fires_for_its_fault_and_for_no_other(directory):
 
 
 def test_each_alert_links_to_the_section_that_the_runbook_gives_for_it():
-    rows = read(DOCS / "runbook.md").text.splitlines()
+    rows = read(DOCS / "monitoring.md").text.splitlines()
     problems = []
     for name, text in rules().items():
         page, anchor = re.search(r"runbook: (\S+)#(\S+)", text).groups()
         if not (DOCS / page).exists() or anchor not in read(DOCS / page).anchors:
             problems.append(f"{name}: there is no {page}#{anchor}")
-        if not any(f"`{name}`" in row and f"({page.removeprefix('runbook.md')}#{anchor})" in row for row in rows):
-            problems.append(f"{name}: the runbook has no row with this link")
+        if not any(f"`{name}`" in row and f"({page.removeprefix('monitoring.md')}#{anchor})" in row for row in rows):
+            problems.append(f"{name}: monitoring.md has no row with this link")
     assert not problems, "\n".join(problems)
 
 

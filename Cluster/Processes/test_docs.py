@@ -150,7 +150,8 @@ def test_every_command_and_flag_exists(commands):
 
 def test_every_metric_in_the_runbook_exists():
     released = (ROOT / "Cluster" / "Compatibility" / "released-names.txt").read_text().splitlines()
-    mentioned = set(re.findall(r"marquee_\w+", read(ROOT / "Cluster" / "docs" / "runbook.md").text))
+    text = "".join(read(ROOT / "Cluster" / "docs" / name).text for name in ("runbook.md", "monitoring.md", "topology.md"))
+    mentioned = set(re.findall(r"marquee_\w+", text))
     mentioned.discard("marquee_strong")  # A keyspace.
     assert mentioned
     assert {name for name in mentioned if f"metric {name}" not in released} == set()

@@ -22,7 +22,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The probe {{ $labels.probe }} fails on {{ $labels.instance }}."
-          runbook: runbook.md#the-canary
+          runbook: monitoring.md#the-canary
       - alert: MarqueeRequestsUnavailable
         expr: rate(marquee_request_unavailables_total[2m]) > 0
         for: 5m
@@ -152,13 +152,13 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} keeps rejecting requests as overloaded."
-          runbook: runbook.md#add-nodes
+          runbook: topology.md#add-nodes
       - alert: MarqueeErrorBudgetSpent
         expr: marquee_canary_error_budget_left < 0
         labels: {severity: ticket}
         annotations:
           summary: "The probe {{ $labels.probe }} on {{ $labels.instance }} misses its availability objective."
-          runbook: runbook.md#the-canary
+          runbook: monitoring.md#the-canary
       - alert: MarqueeDeadData
         expr: marquee_table_dead_bytes > marquee_table_size_bytes / 2 and marquee_table_dead_bytes > 1e9
         for: 1d
