@@ -12,6 +12,7 @@ import pytest
 from cluster import MARQUEE, ROOT, TOOLS, Cluster
 from library import CLIPS, ffmpeg
 
+DOCS = ROOT / "Cluster" / "docs"
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 SPAN = re.compile(r"`([^`]+)`")
 # `marquee` where a shell would run it, and its arguments up to the end of the command.
@@ -128,10 +129,11 @@ def test_every_link_and_path_leads_somewhere():
     assert_no_problems(missing_paths)
 
 
-def test_the_readme_links_every_page_of_the_manual():
-    linked = {link.partition("#")[0] for link in read(ROOT / "README.md").links}
-    manual = {str(path.relative_to(ROOT)) for path in (ROOT / "Cluster" / "docs").glob("*.md")}
-    assert manual - linked == set()
+def test_the_index_links_every_page_of_the_manual():
+    assert "Cluster/docs/README.md" in read(ROOT / "README.md").links
+    linked = {link.partition("#")[0] for link in read(DOCS / "README.md").links}
+    manual = {str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md")}
+    assert manual - linked == {"README.md"}
 
 
 def test_the_readmes_stay_short():
@@ -140,7 +142,7 @@ def test_the_readmes_stay_short():
 
 
 def test_every_written_page_stays_short():
-    written = [path for path in (ROOT / "Cluster" / "docs").rglob("*.md") if not path.name.startswith("reference-")]
+    written = [path for path in DOCS.rglob("*.md") if not path.name.startswith("reference-")]
     assert [path.name for path in written if path.stat().st_size > 20_000] == []
 
 
@@ -150,7 +152,7 @@ def test_every_command_and_flag_exists(commands):
 
 def test_every_metric_in_the_runbook_exists():
     released = (ROOT / "Cluster" / "Compatibility" / "released-names.txt").read_text().splitlines()
-    text = "".join(read(ROOT / "Cluster" / "docs" / name).text for name in ("runbook.md", "monitoring.md", "topology.md"))
+    text = "".join(read(DOCS / name).text for name in ("runbook.md", "monitoring.md", "topology.md"))
     mentioned = set(re.findall(r"marquee_\w+", text))
     mentioned.discard("marquee_strong")  # A keyspace.
     assert mentioned
@@ -199,7 +201,7 @@ def make_checkout(directory):
 
 
 def test_the_commands_of_the_readme_and_the_quick_start_run(directory):
-    guides = [read(ROOT / "README.md"), read(ROOT / "Cluster" / "docs" / "quick-start.md")]
+    guides = [read(ROOT / "README.md"), read(DOCS / "quick-start.md")]
     lines = [line for page in guides for block in page.blocks("sh") for line in block.splitlines()]
     for script in filter(RUN_BY_CI.fullmatch, lines):
         assert os.access(ROOT / script.split()[0], os.X_OK), script
