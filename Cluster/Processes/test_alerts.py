@@ -7,10 +7,9 @@ import subprocess
 
 import pytest
 from cluster import ROOT
-from test_docs import read
+from manual import DOCS, read
 
 RULES = ROOT / "Cluster" / "deploy" / "prometheus-alerts.yaml"
-DOCS = ROOT / "Cluster" / "docs"
 # Longer than any rule waits. Each series has one sample a minute.
 MINUTES = 50 * 60
 # As (first value, change per minute).

@@ -4,69 +4,16 @@ import json
 import os
 import re
 import subprocess
-from collections import Counter
-from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
 from cluster import MARQUEE, ROOT, TOOLS, Cluster
 from library import CLIPS, ffmpeg
+from manual import DOCS, Page, broken_links, installed_manual_problems, read
 
-DOCS = ROOT / "Cluster" / "docs"
-FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
-SPAN = re.compile(r"`([^`]+)`")
-# `marquee` where a shell would run it, and its arguments up to the end of the command.
-INVOCATION = re.compile(
-    r"(?:^|[|;&(]|\$ |sudo (?:-u \w+ )?(?!-)|(?:release|bin)/)\s*(?:\w+=\S+ )*marquee +([^|;&)#`<>\n]*)", re.MULTILINE
-)
 FLAG = re.compile(r"(?<![\w-])--[a-z][\w-]*")
 # Lines of the shell blocks that are not run here: CI runs them by itself, or they install on the machine.
 RUN_BY_CI = re.compile(r"Tools/(setup|build|test|demo|package)( +#.*)?")
 INSTALLS = re.compile(r"sudo (apt install|marquee tools install) .*")
-
-
-@dataclass
-class Page:
-    path: Path
-    text: str
-
-    @property
-    def prose(self):
-        return FENCE.sub("", self.text)
-
-    @property
-    def spans(self):
-        return [" ".join(span.split()) for span in SPAN.findall(self.prose)]
-
-    def blocks(self, *languages):
-        return [body for language, body in FENCE.findall(self.text) if language in languages]
-
-    @property
-    def links(self):
-        return re.findall(r"\]\(([^)\s]+)\)", SPAN.sub("", self.prose))
-
-    @property
-    def anchors(self):
-        """As GitHub derives them from the headings."""
-        seen = Counter()
-        anchors = set()
-        for heading in re.findall(r"^#+ (.*)$", self.prose, re.MULTILINE):
-            slug = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
-            anchors.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
-            seen[slug] += 1
-        return anchors
-
-    @property
-    def invocations(self):
-        """The words after each `marquee`, without quoted text."""
-        blocks = [block.replace("\\\n", " ") for block in self.blocks("sh", "bash", "console", "")]
-        blocks += re.findall(r"^    (.*)", self.prose.replace("\\\n", " "), re.MULTILINE)
-        found = [rest for code in blocks + self.spans for rest in INVOCATION.findall(code)]
-        return [re.sub(r"\"[^\"]*\"|'[^']*'", "TEXT", rest).split() for rest in found]
-
-
-def read(path):
-    return Page(path, path.read_text())
 
 
 def pages():
@@ -77,18 +24,6 @@ def pages():
 def assert_no_problems(check):
     problems = [f"{page.path.relative_to(ROOT)}: {problem}" for page in pages() for problem in check(page)]
     assert not problems, "\n".join(problems)
-
-
-def broken_links(page):
-    for link in page.links:
-        if re.match(r"[a-z]+:", link):
-            continue
-        name, _, anchor = link.partition("#")
-        target = (page.path.parent / name).resolve() if name else page.path
-        if not target.exists() or not target.is_relative_to(ROOT):
-            yield f"{link}: no such file"
-        elif anchor and anchor not in read(target).anchors:
-            yield f"{link}: no such heading"
 
 
 def missing_paths(page):
@@ -134,6 +69,29 @@ def test_the_index_links_every_page_of_the_manual():
     linked = {link.partition("#")[0] for link in read(DOCS / "README.md").links}
     manual = {str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md")}
     assert manual - linked == {"README.md"}
+
+
+def test_the_staged_manual_links_only_to_installed_files(directory):
+    """test_package.py checks the copies in the package and under a prefix."""
+    example = directory / "share/marquee/nginx.conf"
+    example.parent.mkdir(parents=True)
+    example.touch()
+    manual = directory / "share/doc/marquee"
+    subprocess.run([ROOT / "Tools/stage-manual", manual], check=True)
+    assert installed_manual_problems(directory) == []
+    deploying = (manual / "deploying.md").read_text()
+    assert "[`nginx.conf`](../../marquee/nginx.conf)" in deploying
+    assert "Containerfile (`Cluster/deploy/Containerfile` in the source tree)" in deploying
+
+    example.unlink()
+    (manual / "images/desk.jpg").unlink()
+    (manual / "design/video.md").write_text("# Video\n")
+    assert set(installed_manual_problems(directory)) >= {
+        "images/desk.jpg: not installed",
+        "desk.md: images/desk.jpg: no such file",
+        "deploying.md: ../../marquee/nginx.conf: no such file",
+        "glossary.md: design/video.md#encoding: no such heading",
+    }
 
 
 def test_the_readmes_stay_short():

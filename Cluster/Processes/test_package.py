@@ -6,6 +6,7 @@ import re
 import subprocess
 
 from cluster import MARQUEE, ROOT
+from manual import installed_manual_problems
 
 COMMON_FILES = [
     "bin/marquee",
@@ -40,6 +41,7 @@ def test_the_package_has_what_a_machine_needs(directory):
 
     for name in [*COMMON_FILES, "share/zsh/vendor-completions/_marquee"]:
         assert (tree / "usr" / name).stat().st_size > 0
+    assert installed_manual_problems(tree / "usr") == []
     for line in run("dpkg-deb", "--contents", package).splitlines():
         assert re.match(r"(drwxr-xr-x|-rwxr-xr-x|-rw-r--r--) root/root ", line)
     assert (tree / "DEBIAN/conffiles").read_text() == "/etc/marquee/marquee.yaml\n"
@@ -69,6 +71,7 @@ def test_a_prefix_gets_copies_and_a_failed_upgrade_changes_nothing(directory):
     run(ROOT / "Tools/install", "--prefix", prefix)
     for name in [*COMMON_FILES, "share/zsh/site-functions/_marquee", "share/doc/marquee/third-party-notices.txt"]:
         assert (prefix / name).stat().st_size > 0
+    assert installed_manual_problems(prefix) == []
     assert not any(path.is_symlink() for path in prefix.rglob("*"))
     assert run(prefix / "bin/marquee", "version") == run(MARQUEE, "version")
     assert "describecluster" in run(prefix / "bin/marquee-nodetool", "help")
