@@ -67,7 +67,7 @@ def broken_links(page: Page, root: Path = ROOT) -> Iterator[str]:
         if re.match(r"[a-z]+:", link):
             continue
         name, _, anchor = link.partition("#")
-        target = (page.path.parent / name).resolve() if name else page.path
+        target = (page.path.parent / name).resolve() if name else page.path.resolve()
         if not target.exists() or not target.is_relative_to(root.resolve()):
             yield f"{link}: no such file"
         elif anchor and anchor not in read(target).anchors:
