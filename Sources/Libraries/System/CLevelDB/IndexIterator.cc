@@ -8,11 +8,9 @@
 
 #include <cstring>
 
+#include "PrivateClasses.h"
 #include "leveldb/comparator.h"
 #include "leveldb/db.h"
-
-static_assert(leveldb::kMajorVersion == 1 && leveldb::kMinorVersion == 23,
-              "compare `Block` below with this LevelDB's table/block.h");
 
 #define BLOCK_NEW_ITERATOR "_ZN7leveldb5Block11NewIteratorEPKNS_10ComparatorE"
 
@@ -22,16 +20,6 @@ using leveldb::Comparator;
 using leveldb::Iterator;
 using leveldb::Slice;
 using leveldb::Status;
-
-/// The start of LevelDB's class. Its constructor has checked that the restart points lie within the data.
-struct Block {
-  const char* data;
-  /// 0 if the block is malformed.
-  size_t bytes;
-  uint32_t restartsOffset;
-
-  size_t RestartCount() const { return bytes < sizeof(uint32_t) ? 0 : (bytes - restartsOffset) / sizeof(uint32_t) - 1; }
-};
 
 Iterator* NewPlainBlockIterator(const Block*, const Comparator*) asm("__real_" BLOCK_NEW_ITERATOR);
 Iterator* NewBlockIterator(const Block*, const Comparator*) asm("__wrap_" BLOCK_NEW_ITERATOR);

@@ -15,11 +15,9 @@
 #include <utility>
 #include <vector>
 
+#include "PrivateClasses.h"
 #include "absl/container/btree_set.h"
 #include "leveldb/db.h"
-
-static_assert(leveldb::kMajorVersion == 1 && leveldb::kMinorVersion == 23,
-              "compare the declarations below with this LevelDB's db/memtable.h and db/dbformat.h");
 
 namespace marquee::memtable {
 
@@ -155,31 +153,10 @@ class Cursor final : public leveldb::Iterator {
 
 namespace leveldb {
 
-class InternalKeyComparator;
-enum ValueType { kDeletion, kValue };
+MemTable::MemTable(const InternalKeyComparator&) : contents(std::make_unique<marquee::memtable::Contents>()) {
+  marquee::memtable::lastConstructed = this;
+}
 
-struct LookupKey {
-  const char* unused;
-  const char* internalKey;
-  const char* end;
-};
-
-class MemTable {
- public:
-  explicit MemTable(const InternalKeyComparator&);
-  ~MemTable();
-  size_t ApproximateMemoryUsage();
-  Iterator* NewIterator();
-  void Add(uint64_t sequence, ValueType type, const Slice& key, const Slice& value);
-  bool Get(const LookupKey& key, std::string* value, Status* status);
-
-  /// LevelDB's inline code counts references at this offset, and allocates more bytes than this class has.
-  void* unused[2] = {};
-  int references = 0;
-  std::unique_ptr<marquee::memtable::Contents> contents;
-};
-
-MemTable::MemTable(const InternalKeyComparator&) : contents(std::make_unique<marquee::memtable::Contents>()) {}
 MemTable::~MemTable() = default;
 size_t MemTable::ApproximateMemoryUsage() { return contents->bytes(); }
 Iterator* MemTable::NewIterator() { return new marquee::memtable::Cursor(contents->entries()); }

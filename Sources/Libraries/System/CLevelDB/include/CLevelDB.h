@@ -207,6 +207,14 @@ void mq_db_touch(mq_db *db, const uint8_t *from, size_t from_count, size_t keys,
 /// The bytes that LevelDB has checksummed on this thread with the shim's function (Checksum.cc).
 uint64_t mq_checksummed_bytes(void);
 
+// The linked library. Both may be called on any thread, and return static strings.
+
+/// LevelDB's version, such as "1.23". It comes from the headers, because the library does not record it.
+const char *mq_leveldb_version(void);
+/// NULL if the shim's copies of LevelDB's private classes match the library and every replacement is in effect.
+/// Otherwise it names the first problem, and no database may be opened. It runs once, in memory, and starts no thread.
+const char *mq_leveldb_self_check(void);
+
 // Checkpoints: copies of an open database that share its tables as hard links. Only on the machine's own disk.
 
 /// A consistent state: a manifest and the newest log, each with its length.
