@@ -38,6 +38,8 @@ def test_the_package_has_what_a_machine_needs(directory):
     count = run("git", "-C", ROOT, "rev-list", "--count", commit).strip()
     assert f"+{count}.g{commit[:7]}" in fields["Version"]
     assert "libsnappy" in fields["Depends"] and "libleveldb" not in fields["Depends"]
+    leveldb = re.search(r"^LevelDB (.+)", run(MARQUEE, "version"), re.MULTILINE)[1]
+    assert fields["Built-Using"].startswith(f"leveldb (= {leveldb}")
 
     for name in [*COMMON_FILES, "share/zsh/vendor-completions/_marquee"]:
         assert (tree / "usr" / name).stat().st_size > 0

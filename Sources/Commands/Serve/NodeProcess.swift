@@ -58,6 +58,7 @@ enum NodeProcess {
     _ configuration: Configuration, _ tools: MediaTools, _ reread: @escaping () throws -> Configuration,
     loop: Loop, log: Logger
   ) throws -> Int32 {
+    if let problem = LinkedLevelDB.problem { throw CommandFailure(problem) }
     for path in secretFiles(configuration) { try Files.checkSecret(path) }
     let storeChecks = ExternalStoreChecks(configuration: configuration)
     try storeChecks.checkSettings()

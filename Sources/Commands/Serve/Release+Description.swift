@@ -2,6 +2,7 @@
 
 import Base
 import LocalSystem
+import Storage
 
 extension Release {
   public static var lines: [String] {
@@ -9,6 +10,7 @@ extension Release {
     return [
       "marquee \(version)", "commit \(commit)", "format \(newest) (opens formats 1 to \(newest))",
       "level \(newest) (runs at feature levels \(FeatureLevel.initial) to \(newest))",
+      "LevelDB \(LinkedLevelDB.version)",
     ]
   }
 
@@ -19,7 +21,8 @@ extension Release {
     }
     return .object([
       "version": .string(version), "commit": .string(commit), "data_format": number(.newest),
-      "feature_level": number(.newest), "oldest_feature_level": number(.initial), "features": .array(features),
+      "feature_level": number(.newest), "oldest_feature_level": number(.initial),
+      "leveldb": .string(LinkedLevelDB.version), "features": .array(features),
     ])
   }
 }
