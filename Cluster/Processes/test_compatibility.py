@@ -11,7 +11,8 @@ import backups
 import data_formats
 import harness
 import released_names
-from cluster import ROOT, address, cqlsh, wait_until
+import releases
+from cluster import MARQUEE, ROOT, address, cqlsh, wait_until
 from data_formats import ADA, GRACE, PROFILE, VIDEO, call
 from test_accounts import PASSWORD, ask
 from titles import ffmpeg
@@ -89,7 +90,7 @@ def sign_in(email_address, password=PASSWORD):
 def test_format_1_opens_and_its_users_become_accounts(directory):
     with opened(directory, 1) as (cluster, expected):
         expect_whole(cluster, expected, 1)
-        assert "at feature level 4" in operate(cluster, "upgrade", "status")
+        assert f"at feature level {releases.of(MARQUEE).level}" in operate(cluster, "upgrade", "status")
         # Knowing an address gives neither its user nor a second one.
         assert ask(1, "POST", "/accounts", {"email": "ada@example.org", "password": PASSWORD})[0] == 409
         assert sign_in("ada@example.org")[0] == 403
@@ -129,9 +130,9 @@ def test_format_2_opens_and_its_level_is_held_and_raised(directory):
         assert not list(cluster.directory.glob("node-*/data/FORMAT"))
         cluster.start(3)
         cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
-        assert "at feature level 4" in operate(cluster, "upgrade", "finalize")
+        assert f"at feature level {releases.of(MARQUEE).level}" in operate(cluster, "upgrade", "finalize")
         wait_until(
-            lambda: len(list(cluster.directory.glob("node-*/data/FORMAT"))) == 3, 20, "all nodes are at format 4"
+            lambda: len(list(cluster.directory.glob("node-*/data/FORMAT"))) == 3, 20, "all nodes record their format"
         )
 
 

@@ -4,7 +4,8 @@ import re
 import time
 
 import harness
-from cluster import ROOT, address, expect, request, wait_until
+import releases
+from cluster import MARQUEE, ROOT, address, expect, request, wait_until
 from test_node import KEYSPACE, session_of
 
 DASHBOARD = ROOT / "Cluster" / "deploy" / "grafana-dashboard.json"
@@ -45,7 +46,7 @@ def test_metrics_say_what_clients_see(directory):
         expect(0 < mean < sum(taken) / REQUESTS, f"a read took {mean} s here and {sum(taken) / REQUESTS} s at the client")
         expect(values["process_resident_memory_bytes"] > 1 << 20, "no memory is told")
         expect(values["process_start_time_seconds"] > time.time() - 600, "the start is told wrong")
-        expect('marquee_build_info{version="0.1.0"}' in values, "no version is told")
+        expect(f'marquee_build_info{{version="{releases.of(MARQUEE).version}"}}' in values, "no version is told")
         partitions = json.loads(request("GET", f"http://{address(1)}:10000/partitions")[2])
         keys = {line["key"][0] for line in partitions["busiest"] if line["table"] == "kv"}
         expect(keys and keys <= {str(k) for k in range(10)}, f"the busiest partitions are {partitions}")
