@@ -2,19 +2,17 @@
 
 Tools/test --upgrade builds that release from the repository's history, and names it in $MARQUEE_LAST_RELEASE.
 """
-import os
-import re
 import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import backups
 import harness
 import pytest
 import cluster as binaries
 import data_formats
+import releases
 import steady_inserts
 from cluster import address, cqlsh, expect, request, wait_until
 from test_accounts import ask, sign_up
@@ -22,7 +20,7 @@ from titles import ffmpeg
 
 ROWS, RATE = 45_000, 1_000
 NODES = 3
-# The last release leaves this row out of the view.
+# A release of level 3 leaves this row out of the view, and level 4 backfills it.
 VIEW = """CREATE TABLE marquee.names (k int PRIMARY KEY, name text);
 CREATE MATERIALIZED VIEW marquee.by_name AS SELECT * FROM marquee.names
 WHERE k IS NOT NULL AND name IS NOT NULL PRIMARY KEY (name, k);
@@ -47,12 +45,6 @@ def play(token, stopped, done):
     return plays
 
 
-def feature_level(binary):
-    """Commit 6bcfd1e prints none."""
-    found = re.search(r"\blevel (\d+)", subprocess.check_output([binary, "version"], text=True))
-    return int(found[1]) if found else 2
-
-
 class Stopped:
     """The node that is being exchanged. A play that has begun at a node ends before that node stops."""
 
@@ -62,9 +54,9 @@ class Stopped:
 
 @pytest.mark.slow
 def test_nodes_are_exchanged_one_by_one_under_load(directory):
-    old, new = Path(os.environ["MARQUEE_LAST_RELEASE"]), binaries.MARQUEE
+    old, new = releases.last_binary(), binaries.MARQUEE
     binaries.MARQUEE = old
-    has_new_level = feature_level(new) > feature_level(old)
+    has_new_level = releases.of(new).level > releases.of(old).level
     everybody = list(range(1, NODES + 1))
     stopped, done = Stopped(), threading.Event()
     with harness.running_cluster(directory, NODES, f"backup: {{target: {directory}/target}}\n") as cluster, ThreadPoolExecutor(2) as pool:
@@ -106,7 +98,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
         plays = playing.result()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
-        wait_until(lambda: "4711" in cqlsh(2, "-e", "SELECT k FROM marquee.by_name"), 60, "the view gains its row")
+        wait_until(lambda: "4711" in cqlsh(2, "-e", "SELECT k FROM marquee.by_name"), 60, "the view has its row")
         upgraded = time.time()
         wait_until(lambda: backups.restorable() > upgraded, 180, "continuous backup goes on")
         for check in ("verify", "test"):
