@@ -102,7 +102,8 @@ def make_long_log(directory: Path, target: Path) -> None:
         written = time.time()
         wait_until(lambda: backups.restorable() > written, 60, "the writes are shipped")
     shutil.rmtree(target / "locks", ignore_errors=True)
-    sample = max(target.glob("log/*/*-w"), key=lambda file: file.stat().st_size)
+    # From level 4 on, the name ends with its history.
+    sample = max(target.glob("log/*/*-w*"), key=lambda file: file.stat().st_size)
     shipped, host, since, _, _, *rest = sample.name.split("-")
     for number in range(LOG_OBJECTS):
         for start in (int(shipped), int(shipped) - 86_400):
