@@ -17,7 +17,8 @@ from pathlib import Path
 
 import backups
 import cluster as binaries
-from bars import Bar, run_benchmark
+import releases
+from bars import Bar, max_release_ratio, run_benchmark
 from bulk_data import write_rows
 from cassandra import ConsistencyLevel
 from cluster import Cluster, expect, request, wait_until
@@ -142,15 +143,15 @@ def distant_bucket(root: Path) -> Iterator[None]:
 
 
 def latency(directory: Path) -> list[Bar]:
-    releases = {"old": Path(os.environ["MARQUEE_LAST_RELEASE"]), "new": binaries.MARQUEE}
-    binaries.MARQUEE = releases["old"]
+    versions = {"old": releases.last_binary(), "new": binaries.MARQUEE}
+    binaries.MARQUEE = versions["old"]
     make_long_log(directory / "source", directory / "log")
     credentials = directory / "credentials"
     credentials.touch(0o600)
     credentials.write_text("test:testsecret\n")
     settings = f"backup: {{s3_endpoint: 'http://127.0.0.1:{PROXY_PORT}', s3_credentials_file: {credentials}}}\n"
     seconds: dict[tuple[str, str], float] = {}
-    for name, binary in releases.items():
+    for name, binary in versions.items():
         binaries.MARQUEE = binary
         folder = shutil.copytree(directory / "log", directory / "s3/films" / name)
         with distant_bucket(directory / "s3"), running(directory / f"reader-{name}", 3, settings) as cluster:
@@ -159,8 +160,9 @@ def latency(directory: Path) -> list[Bar]:
                 print(f"{verb}, {name}: {seconds[name, verb]:.1f} s", flush=True)
         left = len(list(folder.glob("log/*/*")))
         expect(left == len(list(directory.glob("log/log/*/*"))) - LOG_OBJECTS, f"{left} objects are left")
+    limit = max_release_ratio(0.1)
     return [
-        Bar(f"the time to {verb}, over the last release's", seconds["new", verb] / seconds["old", verb], 0.1)
+        Bar(f"the time to {verb}, over the last release's", seconds["new", verb] / seconds["old", verb], limit)
         for verb in ("restore", "prune")
     ]
 

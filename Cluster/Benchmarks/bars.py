@@ -6,7 +6,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+import releases
 from cluster import StepFailed
+
+# The release that the benchmarks' speed-up targets were set against.
+TARGETS_COMMIT = "9d608a8"
+# Against any other release a cost must not grow. The margin is for noise.
+MAX_REGRESSION = 1.15
 
 
 @dataclass
@@ -17,6 +23,11 @@ class Bar:
 
     def holds(self) -> bool:
         return self.found <= self.limit
+
+
+def max_release_ratio(target: float) -> float:
+    """The limit for a cost divided by the last release's."""
+    return target if releases.of(releases.last_binary()).commit.startswith(TARGETS_COMMIT) else MAX_REGRESSION
 
 
 def run_benchmark(measure: Callable[[Path], list[Bar]]) -> int:

@@ -4,7 +4,6 @@ The part `quorum` has three nodes. `small` and `large` have one, the workloads o
 """
 
 import argparse
-import os
 import statistics
 import sys
 from collections.abc import Iterator
@@ -15,7 +14,8 @@ from pathlib import Path
 import cluster as harness
 import conditional
 import large
-from bars import Bar, run_benchmark
+import releases
+from bars import Bar, max_release_ratio, run_benchmark
 from cluster import Cluster, address, expect
 from latte import Latte
 from pairs import IN_FLIGHT
@@ -84,7 +84,7 @@ def pair_us(sides: list[Side], script: str, function: str, operations: int) -> l
 def quorum(directory: Path, peers: str, pairs: int) -> list[Bar]:
     with (
         running(directory / "new", peers, harness.MARQUEE, "127.0.1") as current,
-        running(directory / "old", peers, Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2") as released,
+        running(directory / "old", peers, releases.last_binary(), "127.0.2") as released,
     ):
         rounds = [
             {name: pair_us([current, released], *workload) for name, workload in WORKLOADS.items()}
@@ -96,7 +96,7 @@ def quorum(directory: Path, peers: str, pairs: int) -> list[Bar]:
 def compared(name: str, costs: list[list[float]]) -> Bar:
     print(f"{name}, µs: " + ", ".join(f"{new:.1f} against {old:.1f}" for new, old in costs), flush=True)
     ratio = statistics.median(new / old for new, old in costs)
-    return Bar(f"{name}, CPU over the last release's", ratio, MAX_RATIOS.get(name, 1))
+    return Bar(f"{name}, CPU over the last release's", ratio, max_release_ratio(MAX_RATIOS.get(name, 1)))
 
 
 @contextmanager
@@ -142,7 +142,7 @@ def measure(directory: Path, part: str, peers: str, pairs: int, has_cassandra: b
     workloads = large.SMALL if part == "small" else [large.RANDOM_READ, large.OVERWRITE]
     with (
         single_node(bench, part, harness.MARQUEE, "127.0.1") as current,
-        single_node(bench, part, Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2") as released,
+        single_node(bench, part, releases.last_binary(), "127.0.2") as released,
         warm_cassandra(bench, part, workloads) if has_cassandra else nullcontext() as cassandra,
     ):
         ours: dict[str, list[list[float]]] = {load.name: [] for load in workloads}

@@ -6,7 +6,6 @@ as they are answered, or at `--rate`. The manifest and the first report are left
 
 import argparse
 import json
-import os
 import statistics
 import subprocess
 import sys
@@ -17,8 +16,9 @@ from pathlib import Path
 from typing import Any
 
 import cluster as harness
+import releases
 import viewers
-from bars import Bar, run_benchmark
+from bars import Bar, max_release_ratio, run_benchmark
 from cluster import Cluster, address, expect, request, wait_until
 from http_load import Load, raw
 
@@ -150,7 +150,7 @@ def playing(directory: Path, binary: Path, network: str, nodes: int, rate: int) 
 
 
 def measure(directory: Path, nodes: int, pairs: int, rate: int) -> Bar:
-    last_release = Path(os.environ["MARQUEE_LAST_RELEASE"])
+    last_release = releases.last_binary()
     ratios = []
     with (
         playing(directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes, rate) as current,
@@ -163,7 +163,8 @@ def measure(directory: Path, nodes: int, pairs: int, rate: int) -> Bar:
             new, old = map(statistics.mean, zip(*minutes, strict=True))
             print(f"a stream-minute on {nodes} nodes: {new:.0f} CPU µs, {old:.0f} in the last release", flush=True)
             ratios.append(new / old)
-    return Bar(f"CPU per stream-minute on {nodes} nodes, over the last release's", statistics.median(ratios), 0.5)
+    limit = max_release_ratio(0.5)
+    return Bar(f"CPU per stream-minute on {nodes} nodes, over the last release's", statistics.median(ratios), limit)
 
 
 if __name__ == "__main__":
