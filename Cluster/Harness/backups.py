@@ -2,11 +2,12 @@
 
 import json
 import subprocess
+import time
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from cluster import MARQUEE, Cluster, address, expect, request
+from cluster import MARQUEE, Cluster, address, expect, request, wait_until
 
 
 def words(cluster: Cluster, *given: object, node: int = 1) -> list[str]:
@@ -40,6 +41,16 @@ def restorable(node: int = 1) -> int:
     """The newest second that continuous backup can restore; 0 if none."""
     status = json.loads(request("GET", f"http://{address(node)}:10000/backup")[2])
     return int(status.get("restorable_ms", 0)) // 1000
+
+
+def wait_for_media(cluster: Cluster) -> None:
+    """Continuous backup copies media up to 30 seconds after a base backup. Until then, `verify` reports it missing."""
+
+    def is_copied() -> bool:
+        time.sleep(1)
+        return "its copying is unfinished" not in cluster.run(*words(cluster, "verify", "--json")).stdout
+
+    wait_until(is_copied, 120, "the media is backed up")
 
 
 def time_text(seconds: int) -> str:

@@ -101,6 +101,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         wait_until(lambda: "4711" in cqlsh(2, "-e", "SELECT k FROM marquee.by_name"), 60, "the view has its row")
         upgraded = time.time()
         wait_until(lambda: backups.restorable() > upgraded, 180, "continuous backup goes on")
+        backups.wait_for_media(cluster)
         for check in ("verify", "test"):
             backups.run(cluster, check)
         if has_new_level:
