@@ -6,6 +6,7 @@
 RELEASE is the binary built in CHECKOUT, a checkout of that release. The result is format-FORMAT.tar.xz beside this
 script: the directories of three stopped nodes, and expected.json with the rows and jobs as that release read them.
 From format 3 on, the nodes have a snapshot, and the folder backups is the target of their continuous backup.
+From format 4 on, they have a vector index and what service_data.py writes.
 """
 
 import json
@@ -15,16 +16,19 @@ import tarfile
 import tempfile
 import time
 import uuid
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Benchmarks"))
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 import backups
+import service_data
 import steady_inserts
-from cluster import TOOLS, Cluster, address, cqlsh, expect, request, wait_until
+from api_calls import call
+from cluster import TOOLS, Cluster, address, cqlsh, expect, wait_until
 
 HERE = Path(__file__).resolve().parent
 ADA = "00000000-0000-4000-8000-000000000001"
@@ -87,6 +91,16 @@ LATER_QUERIES = [
     "SELECT * FROM shop.people_by_city WHERE city = 'city 0'",
     "SELECT * FROM shop.totals",
 ]
+# From format 4 on.
+VECTOR_STATEMENTS = [
+    "CREATE TABLE shop.films (id int PRIMARY KEY, embedding vector<float, 3>)",
+    "CREATE INDEX films_by_embedding ON shop.films (embedding) USING 'sai'"
+    " WITH OPTIONS = {'similarity_function': 'euclidean'}",
+    *(f"INSERT INTO shop.films (id, embedding) VALUES ({n}, [{n}, 1, 0])" for n in range(10)),
+    "UPDATE shop.films SET embedding = [4.5, 1, 0] WHERE id = 0",
+    "DELETE FROM shop.films WHERE id = 4",
+]
+NEAREST = "SELECT id FROM shop.films ORDER BY embedding ANN OF [4.2, 1, 0] LIMIT 3"
 SNAPSHOT = "recorded"
 # Neither in the snapshot nor in a base backup, but in the backup's log.
 LAST_STATEMENT = "DELETE FROM shop.people WHERE id = 0"
@@ -96,25 +110,23 @@ def archive(number: int) -> Path:
     return HERE / f"format-{number}.tar.xz"
 
 
-def read_rows(queries: Iterable[str]) -> dict[str, list[dict[str, str]]]:
-    """Every query's rows as all replicas have them, without nulls: later releases add columns."""
+def execute(*statements: str) -> list[list[Any]]:
+    """Runs them at consistency ALL, and returns the rows of each."""
     driver, session = steady_inserts.connect([address(1)], "ALL")
+    # Tests set the nodes' clocks back, and a node refuses timestamps that are far ahead.
+    session.use_client_timestamp = False
     try:
-        return {
-            query: [
-                {name: repr(value) for name, value in row._asdict().items() if value is not None}
-                for row in session.execute(query)
-            ]
-            for query in queries
-        }
+        return [list(session.execute(statement)) for statement in statements]
     finally:
         driver.shutdown()
 
 
-def call(method: str, path: str, body: object = None, token: str | None = None) -> Any:
-    status, _, text = request(method, f"http://{address(1)}:8080/api/v1/{path}", body, token=token, seconds=30)
-    expect(status < 300, f"{method} {path} answered {status}: {text[:300]!r}")
-    return json.loads(text) if text else None
+def read_rows(queries: Collection[str]) -> dict[str, list[dict[str, str]]]:
+    """Every query's rows as all replicas have them, without nulls: later releases add columns."""
+    return {
+        query: [{name: repr(value) for name, value in row._asdict().items() if value is not None} for row in rows]
+        for query, rows in zip(queries, execute(*queries), strict=True)
+    }
 
 
 def make_clip(path: Path) -> bytes:
@@ -148,6 +160,7 @@ def snapshot_and_back_up(cluster: Cluster) -> list[dict[str, str]]:
     target = cluster.directory.parent / "backups"
     with reconfigured(cluster, '  target: ""\n', f"  target: {target}\n"):
         wait_until(backups.restorable, 120, "the first base backup is taken")
+        backups.wait_for_media(cluster)
         cqlsh(1, "-e", f"CONSISTENCY ALL; {LAST_STATEMENT}")
         written = time.time()
         wait_until(lambda: backups.restorable() > written + 1, 60, "the last write is shipped")
@@ -157,15 +170,21 @@ def snapshot_and_back_up(cluster: Cluster) -> list[dict[str, str]]:
     return rows
 
 
-@contextmanager
-def reconfigured(cluster: Cluster, line: str, replacement: str) -> Iterator[None]:
-    """Restarts the nodes with another setting. After the block they are stopped, and have their old one."""
+def reconfigure(cluster: Cluster, line: str, replacement: str) -> dict[Path, str]:
+    """Restarts the nodes with another setting, and returns their previous configuration files."""
     cluster.down()
     files = {file: file.read_text() for file in cluster.directory.glob("node-*/marquee.yaml")}
     for file, text in files.items():
         expect(line in text, f"{file} lacks the line {line!r}")
         file.write_text(text.replace(line, replacement))
     cluster.up()
+    return files
+
+
+@contextmanager
+def reconfigured(cluster: Cluster, line: str, replacement: str) -> Iterator[None]:
+    """Restarts the nodes with another setting. After the block they are stopped, and have their old one."""
+    files = reconfigure(cluster, line, replacement)
     yield
     cluster.down()
     for file, text in files.items():
@@ -189,12 +208,19 @@ def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
     )
     if number >= 2:
         call("POST", "accounts", ACCOUNT)
+    queries = QUERIES + LATER_QUERIES if number >= 3 else QUERIES
+    services = {}
+    if number >= 4:
+        reconfigure(cluster, "  provider: none\n", "  provider: test\n")
+        services = service_data.write(cluster)
+        cqlsh(1, "-e", "CONSISTENCY ALL; " + "; ".join(VECTOR_STATEMENTS))
+        queries = [*queries, "SELECT * FROM marquee.episodes", "SELECT * FROM shop.films", NEAREST]
     snapshot = snapshot_and_back_up(cluster) if number >= 3 else None
-    rows = read_rows(QUERIES + LATER_QUERIES if number >= 3 else QUERIES)
+    rows = read_rows(queries)
     # Restarting moves the rows into LevelDB's tables. Without workers, the last job stays queued and in its log.
     with reconfigured(cluster, "  workers: auto\n", "  workers: 0\n"):
         queued = submit("queued", source, editor)
-    return {"rows": rows, "jobs": jobs, "queued_job": queued, "snapshot": snapshot}
+    return {"rows": rows, "jobs": jobs, "queued_job": queued, "snapshot": snapshot, **services}
 
 
 def without_traces(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
