@@ -1,14 +1,13 @@
 """One node's clock is set an hour ahead, an hour back, and right again, while the nodes give the timestamps."""
-import glob
-import os
 import re
 import time
 
 from cassandra import ConsistencyLevel
 from cassandra.protocol import OverloadedErrorMessage
 
+import fake_clock
 from cluster import address, expect, request, wait_until
-from harness import Skipped, running_cluster
+from harness import running_cluster
 from strict_load import make_table, session
 
 VICTIM = 3
@@ -17,23 +16,9 @@ HOUR = 3600
 
 def start_with_clock(cluster, node, file):
     """Its wall clock is off by what the file says, from moment to moment."""
-    library = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-    if not library:
-        raise Skipped("libfaketime is not installed (Tools/setup)")
-    # With the C library's allocator: jemalloc asks for the time while it starts, and libfaketime for memory.
-    faked = {
-        "LD_PRELOAD": f"{library[0]} libc_malloc_debug.so.0", "FAKETIME_TIMESTAMP_FILE": str(file), "FAKETIME_NO_CACHE": "1",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1",
-        # It would add this variable, and so move the environment, by which Swift finds a process's arguments.
-        "FAKETIME_SHARED": "/none /none",
-    }
     cluster.stop(node)
-    os.environ.update(faked)
-    try:
+    with fake_clock.faked(FAKETIME_TIMESTAMP_FILE=str(file), FAKETIME_NO_CACHE="1"):
         cluster.start(node)
-    finally:
-        for name in faked:
-            del os.environ[name]
 
 
 def set_clock(file, seconds):

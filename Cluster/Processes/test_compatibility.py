@@ -1,21 +1,18 @@
 """The two promises, without building old releases: their data keeps opening, and their names keep working."""
 
 import email
-import json
 import re
 import subprocess
-import tarfile
-from contextlib import contextmanager
 
-import backups
 import data_formats
 import harness
 import released_names
 import releases
+from api_calls import operate
 from cluster import MARQUEE, ROOT, address, cqlsh, wait_until
-from data_formats import ADA, GRACE, PROFILE, VIDEO, call
+from data_formats import ADA, GRACE, PROFILE
+from recorded_cluster import expect_playback, expect_whole, opened, restored
 from test_accounts import PASSWORD, ask
-from titles import ffmpeg
 
 
 def test_no_released_name_is_missing(directory):
@@ -30,57 +27,6 @@ def test_no_released_name_is_missing(directory):
         text=True,
     ).stdout
     assert sorted(set(re.findall(r"^\+(\w.*)$", history, re.MULTILINE)) - recorded) == [], "the list may only grow"
-
-
-@contextmanager
-def opened(directory, number):
-    """The recorded cluster under this release, and what its own release has read."""
-    with tarfile.open(data_formats.archive(number)) as archive:
-        archive.extractall(directory)
-    # The one setting that the test adds.
-    for file in directory.glob("cluster/node-*/marquee.yaml"):
-        text = re.sub(r"^mail:\n(  .*\n)*", "", file.read_text(), flags=re.MULTILINE)
-        file.write_text(f"{text}\nmail: {{url: 'file:{directory}/mail', from: a@example.org}}\n")
-    (directory / "mail").mkdir()
-    with harness.running_cluster(directory, 3) as cluster:
-        yield cluster, json.loads((cluster.directory / "expected.json").read_text())
-
-
-def operate(cluster, *words):
-    return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
-
-
-def expect_whole(cluster, expected, number):
-    """With no manual step, the rows and jobs are there, the title plays and resumes, and the queued job is done."""
-
-    def is_up_to_date():
-        tables = cqlsh(1, "-e", "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'marquee'")
-        return "_format1" not in tables and "the schema is up to date" in operate(
-            cluster, "schema", "apply", "--dry-run"
-        )
-
-    wait_until(lambda: "CREATE" not in operate(cluster, "schema", "apply", "--dry-run"), 90, "the tables are created")
-    wait_until(is_up_to_date, 90, "the cluster upgrades its tables")
-    editor = cluster.token(ADA, "content")
-    assert data_formats.finished(expected["queued_job"], editor)["state"] == "published"
-    for query, rows in data_formats.read_rows(expected["rows"]).items():
-        assert expected["rows"][query], query
-        assert [row for row in rows if row.get("video_id") != repr("queued")] == expected["rows"][query], query
-    for job in expected["jobs"]:
-        # Format 2 stores a failure's code and details. The sentence for the code is the running release's.
-        if number == 2 and "reason" in job:
-            job["reason"] = job["reason"].replace("the clip cannot be read: ", "the source cannot be read: ")
-        assert job.items() <= call("GET", f"encodes/{job['job_id']}", token=editor).items()
-    expect_playback(cluster)
-
-
-def expect_playback(cluster):
-    wish = {"video_id": VIDEO, "profile_id": PROFILE, "device": {"type": "web"}}
-    manifest = call("POST", "playback/manifest", wish, cluster.token(ADA))
-    assert manifest["bookmarks"]["resume_position_ms"] == data_formats.POSITION_MS
-    for kind in ("hls", "dash"):
-        frames, _ = ffmpeg("-i", manifest["manifests"][kind], "-map", "0:v:0", "-f", "framecrc", "-")
-        assert len(re.findall(rb"^0,", frames, re.MULTILINE)) == data_formats.FRAMES, kind
 
 
 def sign_in(email_address, password=PASSWORD):
@@ -141,8 +87,8 @@ def test_format_3_opens_with_its_indexes_counters_and_snapshot(directory):
         expect_whole(cluster, expected, 3)
         assert "access_token" in sign_in(data_formats.ACCOUNT["email"], data_formats.ACCOUNT["password"])[1]
         operate(cluster, "snapshot", "restore", data_formats.SNAPSHOT, "shop.people", "--as", "earlier")
-        cqlsh(1, "-e", "UPDATE shop.totals SET n = n + 1 WHERE k = 'plays'")
-        cqlsh(1, "-e", "UPDATE shop.people SET city = 'new', age = 99 WHERE id = 2")
+        data_formats.execute("UPDATE shop.totals SET n = n + 1 WHERE k = 'plays'")
+        data_formats.execute("UPDATE shop.people SET city = 'new', age = 99 WHERE id = 2")
         wanted = {
             "SELECT * FROM shop.earlier": expected["snapshot"],
             "SELECT n FROM shop.totals": [{"n": "11"}],
@@ -153,15 +99,7 @@ def test_format_3_opens_with_its_indexes_counters_and_snapshot(directory):
 
 
 def test_a_backup_of_format_3_restores(directory):
-    with tarfile.open(data_formats.archive(3)) as archive:
-        archive.extractall(directory / "old")
-    rows = json.loads((directory / "old/cluster/expected.json").read_text())["rows"]
-    # It names the nodes that hold the media. Playback checks it instead.
-    del rows["SELECT * FROM marquee.encodes"]
-    with harness.running_cluster(directory, 3) as cluster:
-        for verb in ("verify", "restore"):
-            backups.run(cluster, verb, "--from", directory / "old/backups")
-        assert data_formats.read_rows(rows) == rows
+    with restored(directory, 3) as (cluster, _):
         wait_until(lambda: sign_in(*data_formats.ACCOUNT.values())[0] < 300, 30, "the restored account signs in")
         expect_playback(cluster)
 

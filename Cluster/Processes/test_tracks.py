@@ -11,9 +11,10 @@ import harness
 import pytest
 import test_players
 import viewers
+from api_calls import operate
 from cluster import request, wait_until
+from recorded_cluster import expect_playback, expect_whole, opened
 from test_bad_clips import load_schema
-from test_compatibility import expect_playback, expect_whole, opened, operate
 from test_masters import TONES, cues, encode, playlists, tones_by_channel
 from titles import API, Title, beeps, ffmpeg, flashes
 
