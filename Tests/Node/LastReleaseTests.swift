@@ -1,6 +1,6 @@
-// Nodes of the last release and of this one work together while they are exchanged: what those say is understood, and
-// what this one says is what they know. Cluster/last-release.messages holds what they said in recorded sessions
-// (Tools/fuzz/record.py): an answer has the number that answers of its kind once had.
+// Nodes of different releases work together during a rolling upgrade, so released internode messages keep their bytes.
+// Cluster/last-release.messages was recorded once (Tools/fuzz/record.py) and is not replaced at a release: it pins the
+// oldest encodings, and `Tools/test --upgrade` exercises the later ones. In it, each kind of answer has its own number.
 
 import Base
 import Data
