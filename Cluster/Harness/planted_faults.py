@@ -18,7 +18,7 @@ def plant(pid: int, symbol: str, fault: str) -> None:
     offsets = re.findall(rf"^(\w+) [tTW] {symbol}$", table, re.MULTILINE)
     assert offsets, f"the binary has no function {symbol}"
     base = int(Path(f"/proc/{pid}/maps").read_text().split("-")[0], 16)
-    with open(f"/proc/{pid}/mem", "r+b", buffering=0) as memory:
+    with Path(f"/proc/{pid}/mem").open("r+b", buffering=0) as memory:
         for offset in offsets:
             memory.seek(base + int(offset, 16))
             memory.write(bytes.fromhex(MACHINE_CODE[platform.machine()][fault]))

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import time
 from datetime import datetime
+from pathlib import Path
 
 import pytest
 from cluster import ROOT, address, load_schemas, request, wait_until
@@ -91,7 +92,7 @@ def test_a_worker_thread_reports_its_fault(node):
 def test_a_report_needs_no_free_descriptor_no_log_and_no_binary_on_disk(node):
     pid = node.start()
     node.binary.unlink()
-    with open(f"/proc/{pid}/fd/2", "wb", buffering=0) as log:
+    with Path(f"/proc/{pid}/fd/2").open("wb", buffering=0) as log:
         fcntl.fcntl(log, fcntl.F_SETFL, os.O_NONBLOCK)
         while log.write(b"\n" * 4096):
             pass
@@ -109,7 +110,7 @@ def test_the_next_start_and_a_bug_report_tell_of_a_crash(directory):
         cluster.hire("plantedname", "support", SECRET)
         account = {"email": EMAIL, "password": SECRET}
         assert request("POST", f"http://{address(2)}:8080/api/v1/accounts", account)[0] == 201
-        with open(folder / "node.log", "a") as log:
+        with (folder / "node.log").open("a") as log:
             log.write(f'Fatal error: {EMAIL}\ntime=1 level=error event="planted" why="{EMAIL}" key={SECRET}\n')
         assert cluster.metrics(2)["marquee_last_crash_timestamp_seconds"] == 0
         assert "crashed" not in cluster.marquee("status", "--node", address(1))

@@ -34,7 +34,8 @@ extension Command {
         ["nodetool"], "Shows the equivalent of a nodetool command.", positions: ["[COMMAND]"],
         notes:
           "For scripts, marquee-nodetool runs the everyday commands with Cassandra's flags and output.\n\n"
-          + "Each equivalent, followed by the nodetool commands that it replaces:\n\n\(NodetoolEquivalents.text.dropLast())"
+          + "Each equivalent, followed by the nodetool commands that it replaces:\n\n"
+          + "\(NodetoolEquivalents.text.dropLast())"
       ) { arguments in
         guard let name = arguments.words.first else {
           return CommandResult(NodetoolEquivalents.json(of: nil), NodetoolEquivalents.text)

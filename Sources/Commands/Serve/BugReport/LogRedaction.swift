@@ -47,7 +47,7 @@ enum LogRedaction {
     }
   }
 
-  /// Of free text, only an error of the operating system is kept.
+  /// Free text is reduced to any error of the operating system that it names.
   private static func summary(of text: String) -> String {
     guard text.utf8.contains(UInt8(ascii: " ")), let error = systemErrors.first(where: { text.contains($0) }) else {
       return omitted
