@@ -18,7 +18,7 @@ final class HostDirectory: EncodingDirectory {
   func members() -> [MediaNode] {
     host.members.map {
       MediaNode(
-        hostID: $0.hostID.description, httpAddress: $0.httpAddress, isLive: $0.isLive, isLeaving: $0.isLeaving,
+        hostID: $0.hostID.description, httpAddress: $0.httpAddress, isLive: $0.takesWork, isLeaving: $0.isLeaving,
         datacenter: $0.datacenter, rack: $0.rack)
     }
   }

@@ -38,14 +38,14 @@ extension RingText {
 
   func repairWarnings(about line: RingReport.Line) -> [String] {
     var warnings: [String] = []
-    if report.purgingHeldBy.contains(line.address) {
+    if report.purgingHeldBy.contains(line.address), line.isUp || line.ailments.isEmpty {
       warnings.append(
         line.isUp
           ? "\(line.address) holds up the purging of tombstones in its ranges until it has rebuilt its rows."
           : "\(line.address) is down and holds up the purging of tombstones in its ranges: start, replace or remove it."
       )
     }
-    if line.isBehind, line.rows == .whole {
+    if line.isBehind, line.rows == .whole, line.ailments.isEmpty {
       warnings.append(
         line.isUp
           ? "\(line.address) is behind: it has missed writes. Hinted handoff or automatic repair delivers them if"

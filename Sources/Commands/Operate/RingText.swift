@@ -104,7 +104,10 @@ public struct RingText {
   }
 
   private func warnings(about line: RingReport.Line) -> [String] {
-    var warnings: [String] = []
+    var warnings = line.ailments.map { ailment in
+      let observer = report.lines.first { $0.hostID == report.hostID }?.address ?? "this node"
+      return "\(ailment.text(about: line.address, seenFrom: observer)): \(ailment.remedy)."
+    }
     if let time = line.crashedAtMilliseconds {
       warnings.append("\(line.address) crashed at \(TextTable.time(time)). Run marquee bug-report on its machine.")
     }

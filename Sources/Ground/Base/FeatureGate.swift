@@ -8,7 +8,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
-  case crashNotices
+  case crashNotices, diskNotices
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -52,6 +52,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .cpuLimitFailures: (4, "A failure code for an encode's CPU limit")
     case .largeFleets: (4, "More than 500 edges, edges above 16 TiB, and check-ins by region")
     case .crashNotices: (5, "Other nodes' crashes in marquee status")
+    case .diskNotices: (5, "Other nodes' full and stalled disks in marquee status")
     }
   }
 

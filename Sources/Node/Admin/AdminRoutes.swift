@@ -77,7 +77,8 @@ struct AdminRoutes {
         result: .response(SecurityReview.self)
       ) { [unowned node, services] in
         await external?.review()
-        let findings = PlacementReview.findings(node.metadata.snapshot) + services.flatMap(\.findings)
+        let findings =
+          node.health.findings + PlacementReview.findings(node.metadata.snapshot) + services.flatMap(\.findings)
         return SecurityReview(node.configuration, services: findings, store: external?.report).json
       },
     ]

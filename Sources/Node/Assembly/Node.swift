@@ -41,6 +41,7 @@ public final class Node {
   let snapshotEraser: SnapshotEraser
   let snapshotCalls: SnapshotCalls
   private lazy var droppedColumns = DroppedColumnSweeps(store: store, metadata: metadata, clock: world.clock)
+  private(set) lazy var health = NodeHealth(self)
   let peers: Peers
   let replicaCalls: ReplicaCalls
   let serialReplica: SerialReplica
@@ -169,6 +170,7 @@ public final class Node {
     vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
     vitals.endpoints = endpoints.local
     if metadata.snapshot.level.allows(.crashNotices) { vitals.lastCrashSeconds = services?.lastCrashSeconds ?? 0 }
+    if metadata.snapshot.level.allows(.diskNotices) { vitals.disk = health.disk }
     return vitals
   }
 
@@ -289,6 +291,7 @@ public final class Node {
       repairs.tick()
       logStorage()
       logClock()
+      health.tick()
       handOver()
       levelRaiser.raiseIfDue()
       snapshots.tick()
@@ -348,6 +351,7 @@ public final class Node {
   var trouble: NodeRoutes.Trouble? {
     if !isServing { return .notReady }
     if case .failed(let failure) = store.admission { return .takesNoWrites(why: failure.reason) }
+    if health.disk == .stalled { return .takesNoWrites(why: "its disk does not complete a sync") }
     return refusedSkewMicroseconds.map { _ in .takesNoWrites(why: "its clock is too far from the other nodes'") }
   }
 

@@ -58,9 +58,10 @@ final class NodeHost: ServiceHost {
     availableSession = AvailableSession(
       session: session, clock: world.clock, wholeUntil: { isExternal ? nil : absences.wholeUntil },
       isAlone: { !isExternal && absences.isAlone })
+    let health = node.health
     jobRunner = JobRunner(
-      world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring },
-      owns: { [metadata] in metadata.isFirstLiveReplica($0, isStoreExternal: isExternal) })
+      world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring || !health.mayRunJobs },
+      owns: { [metadata] in metadata.isFirstReplica($0, among: health.takesWork, isStoreExternal: isExternal) })
     backupSource = BackupSource(
       tables: node.storedTables, logs: NodeWriteLogs(node.writeLog, store: node.store),
       link: NodeBackupLink(node.peers, spawner: world.spawner), internodeSecret: node.configuration.clusterSecret)
@@ -85,12 +86,13 @@ final class NodeHost: ServiceHost {
     return metadata.snapshot.members.map { member in
       ClusterMember(
         hostID: member.hostID, httpAddress: member.httpAddress, isLive: metadata.isAlive(member.hostID),
-        isLeaving: leaving.contains(member.hostID), datacenter: member.datacenter, rack: member.rack)
+        takesWork: node.health.takesWork(member.hostID), isLeaving: leaving.contains(member.hostID),
+        datacenter: member.datacenter, rack: member.rack)
     }
   }
 
   func liveAddress(of hostID: UUID) -> String? {
-    metadata.isAlive(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
+    node.health.takesWork(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
   }
 
   func mediaOrigin(at address: String) -> String? {
@@ -100,11 +102,11 @@ final class NodeHost: ServiceHost {
   }
 
   func isInStep(for feature: FeatureGate) -> Bool {
-    node.metadataService.levels.commonLevel.allows(feature) && node.refusedSkewMicroseconds == nil
+    node.metadataService.levels.commonLevel.allows(feature) && !node.health.isClockWrong
   }
 
   func owns(_ partitionKey: [UInt8]) -> Bool {
-    metadata.isFirstLiveReplica(partitionKey, isStoreExternal: isStoreExternal)
+    metadata.isFirstReplica(partitionKey, among: node.health.takesWork, isStoreExternal: isStoreExternal)
   }
 
   func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void) {
@@ -134,10 +136,12 @@ extension Metadata {
     isStoreExternal ? .simple(3) : snapshot.schema.keyspaces[ServiceTable.mainKeyspace]?.replication.placement
   }
 
-  fileprivate func isFirstLiveReplica(_ partitionKey: [UInt8], isStoreExternal: Bool) -> Bool {
+  fileprivate func isFirstReplica(_ partitionKey: [UInt8], among isEligible: (UUID) -> Bool, isStoreExternal: Bool)
+    -> Bool
+  {
     guard let placement = servicesPlacement(isStoreExternal: isStoreExternal) else { return false }
     let map = replicaMap(placement)
     let replicas = map.replicas(of: Murmur3.token(of: partitionKey)).map { map.members[$0].hostID }
-    return replicas.first { isAlive($0) } == snapshot.localHostID
+    return replicas.first(where: isEligible) == snapshot.localHostID
   }
 }

@@ -53,6 +53,8 @@ public final class NodeServices {
     func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
       var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
       options.publicOrigins = PublicOrigins(proxy)
+      let gate = HealthGate(health: node.health)
+      options.gate = kind == .api ? gate.publicRefusal : gate.adminRefusal
       if kind == .api {
         options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
         if proxy.publicOrigin != nil { options.hold = { try await readiness.hold($0) } }
@@ -68,7 +70,9 @@ public final class NodeServices {
     }
     let trouble = { [unowned node] in node.trouble }
     api = listener(
-      .api, NodeRoutes.api(services, more: [readiness.route], version: Release.version, trouble: trouble),
+      .api,
+      NodeRoutes.api(
+        services, more: [readiness.route, readiness.quorumRoute], version: Release.version, trouble: trouble),
       maxConnections: configuration.limits.httpConnections)
     host.assembled = (services, api.dispatcher)
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)

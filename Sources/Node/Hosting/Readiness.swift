@@ -23,7 +23,7 @@ final class Readiness {
   private var obstacle: String? {
     if isDraining { return "The node is stopping." }
     if !node.isServing { return "The node is starting, joining or leaving." }
-    if node.refusedSkewMicroseconds != nil { return "Its clock is too far from the other nodes'." }
+    if node.health.isClockWrong { return "Its clock is too far from the other nodes'." }
     return services.allSatisfy(\.isReady)
       ? nil : "The catalogue is not loaded. A new cluster needs marquee schema apply."
   }
@@ -49,6 +49,24 @@ final class Readiness {
     // No rate limit or injected fault may take the node out of service.
     route.shortcut = { _, _ in self.response }
     return route
+  }
+
+  /// Its refusal is 404, because nginx tries another node after that without counting this one as failed.
+  var quorumRoute: Route {
+    let route = Route(
+      .get, "/quorum", access: .open, importance: .playback, operation: "quorum",
+      summary: "Tells a load balancer whether to prefer this node to others that are ready.",
+      answers: [(200, "The node is ready, and reaches a majority of the nodes."), (404, "It is not, or does not.")],
+      result: .response(HealthStatus.self)
+    ) { _ in self.quorumResponse }
+    route.shortcut = { _, _ in self.quorumResponse }
+    return route
+  }
+
+  private var quorumResponse: WebResponse {
+    guard obstacle != nil || !node.health.hasMajority else { return response }
+    return Problem(404, "no-quorum", "Prefer another node", obstacle ?? "It does not reach a majority of the nodes.")
+      .response
   }
 
   private var response: WebResponse {

@@ -37,6 +37,7 @@ struct NodeMetrics {
     tables(&lines)
     repair(&lines)
     cluster(&lines)
+    health(&lines)
     certificates(&lines)
     services(&lines)
     lines.backgroundJobs(node.world.jobs)
@@ -250,6 +251,14 @@ struct NodeMetrics {
       "peer_forwards_served_total", "Writes from another datacenter that this node forwarded.",
       node.replicaCalls.forwardsServed)
     lines.counter("peer_connections_lost_total", "Connections to peers lost.", peers.connectionsLost)
+  }
+
+  private func health(_ lines: inout MetricLines) {
+    let found = node.metadata.snapshot.members.flatMap { node.health.ailments(of: $0.hostID) }
+    lines.family("unwell_nodes", "gauge", "Nodes that run but are unwell, as seen by this node.")
+    for ailment in Ailment.allCases {
+      lines.sample("unwell_nodes", labels: ["cause": ailment.rawValue], "\(found.count { $0 == ailment })")
+    }
   }
 
   private func clocks(_ lines: inout MetricLines) {

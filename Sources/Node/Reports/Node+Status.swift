@@ -40,6 +40,7 @@ extension Node {
       let repaired = host == local ? repairs.oldestRepairSeconds : repairs.missedWrites.oldestRepairSeconds(of: host)
       report.lines[index].oldestUnrepairedSeconds = age(ofRepairAt: repaired)
       report.lines[index].crashedAtMilliseconds = recentCrashMilliseconds(of: host)
+      report.lines[index].ailments = health.ailments(of: host)
       guard let vitals = membership.vitals.vitals(of: host) else { continue }
       report.lines[index].isClockRefused = vitals.isClockRefused
       report.lines[index].rows = vitals.rows == .whole ? .whole : vitals.rows == .lost ? .lost : .rebuilding

@@ -47,6 +47,7 @@ public struct RingReport: Equatable, Sendable {
     public var oldestUnrepairedSeconds: Int64?
     /// When it last crashed, since 1970; nil unless that was recently.
     public var crashedAtMilliseconds: Int64?
+    public var ailments: [Ailment] = []
 
     /// Whether its clock is worth a warning.
     public var isSkewed: Bool { (skewMilliseconds ?? 0).magnitude > VitalsExchange.warnedMicroseconds / 1_000 }
@@ -180,6 +181,7 @@ extension RingReport.Line: APIObject {
     field("clock_refused", &isClockRefused)
     field("rows", &rows)
     field("behind", &isBehind)
+    field("ailments", &ailments, "What is wrong with it, as the node that was asked sees it.")
     field("crashed_at_ms", &crashedAtMilliseconds, "Its last crash within seven days.", presence: .nullable)
     field("oldest_unrepaired_seconds", &oldestUnrepairedSeconds, presence: .nullable)
   }

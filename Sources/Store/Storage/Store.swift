@@ -89,6 +89,8 @@ public final class Store {
   /// Called before a batch is written: puts in what was gathered for it (`gather`).
   public var willCommit: [() -> Void] = []
   private var syncTimer: TimerToken?
+  /// The last write for which a sync was requested.
+  private var syncTarget: UInt64 = 0
   private var reopenTimer: TimerToken?
   private var retryTimer: TimerToken?
   private var reportedFatal = false
@@ -465,6 +467,7 @@ public final class Store {
   }
 
   func requestSync() {
+    syncTarget = database.written
     database.requestSync()
     guard let disk = database.disk else { return }
     timers.schedule(after: disk.syncDelay ?? options.simulatedSyncDelay) { [weak self] in
@@ -490,6 +493,7 @@ public final class Store {
   /// The number of the last batch that was written, and of the last that is on disk.
   public var lastWrite: UInt64 { database.written }
   public var lastSyncedWrite: UInt64 { database.synced }
+  public var isSyncPending: Bool { database.synced < min(syncTarget, database.written) }
 
   @discardableResult
   private func settleSynced() -> Bool {

@@ -48,7 +48,7 @@ final class ScheduleShards {
     repeat {
       shards += stride(from: position, to: count, by: ordered.count)
       position = (position + ordered.count - 1) % ordered.count
-    } while !ordered[position].isLive && ordered[position].hostID != hostID
+    } while !ordered[position].takesWork && ordered[position].hostID != hostID
     return shards
   }
 

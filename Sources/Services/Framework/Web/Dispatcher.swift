@@ -66,6 +66,8 @@ public struct DispatcherOptions {
   public var audit: AuditService?
   /// Why no request is served now, if that is so.
   public var refusal: (() -> Problem?)?
+  /// The node's own refusal. It comes before a token or a pass is checked.
+  public var gate: ((RequestHead, Route) -> Problem?)?
   /// May delay a request.
   public var hold: ((Route) async throws -> Void)?
   /// The status with which requests are shed.
@@ -136,6 +138,9 @@ public final class Dispatcher {
       problem.allow = Self.list(methods)
       return .answer(refused(problem, head))
     case .route(let route, let parameters):
+      if let problem = options.gate?(head, route) {
+        return .answer(counted(route.operation, completed(problem.response), requestID(head)))
+      }
       let load = Load(requestsInFlight: counters.requestsInFlight, turn: clock.turnLately)
       guard load.admits(route.importance) else {
         return .answer(counted(route.operation, completed(shed(Load.refusal)), requestID(head)))

@@ -10,16 +10,20 @@ public struct ClusterMember {
   /// `host:port`.
   public let httpAddress: String
   public let isLive: Bool
+  /// False also for a live node whose clock is wrong. Its background jobs and its viewers go to the others.
+  public let takesWork: Bool
   public let isLeaving: Bool
   public let datacenter: String
   public let rack: String
 
   public init(
-    hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool, datacenter: String = "", rack: String = ""
+    hostID: UUID, httpAddress: String, isLive: Bool, takesWork: Bool = true, isLeaving: Bool, datacenter: String = "",
+    rack: String = ""
   ) {
     self.hostID = hostID
     self.httpAddress = httpAddress
     self.isLive = isLive
+    self.takesWork = isLive && takesWork
     self.isLeaving = isLeaving
     self.datacenter = datacenter
     self.rack = rack
@@ -47,7 +51,7 @@ public protocol ServiceHost: AnyObject {
   var hostID: UUID { get }
   /// With this node.
   var members: [ClusterMember] { get }
-  /// A member's `httpAddress`; nil if it is down or unknown.
+  /// A member's `httpAddress`; nil if it is unknown or takes no work.
   func liveAddress(of hostID: UUID) -> String?
   /// Where this node exchanges files with the member that has this `httpAddress`, such as `https://host:7001`.
   func mediaOrigin(at address: String) -> String?
@@ -69,7 +73,7 @@ public protocol ServiceHost: AnyObject {
   /// The node's repairs, compactions and streams.
   var work: [WorkItem] { get }
 
-  /// Whether this node is the first live replica of a partition of the main keyspace.
+  /// Whether this node is the first replica of a partition of the main keyspace that takes work.
   func owns(_ partitionKey: [UInt8]) -> Bool
   /// Reports the partition key of each write to these tables through this node. A node has one watcher.
   func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void)

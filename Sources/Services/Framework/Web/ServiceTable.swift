@@ -6,8 +6,9 @@ import World
 
 public struct ServiceTable: Sendable {
   /// For data that must stay available, and for data that must be right.
-  public static let keyspaces = [mainKeyspace, "marquee_strong"]
+  public static let keyspaces = [mainKeyspace, strongKeyspace]
   public static let mainKeyspace = "marquee"
+  public static let strongKeyspace = "marquee_strong"
 
   public let keyspace: String
   public let name: String

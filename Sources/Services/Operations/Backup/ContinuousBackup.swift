@@ -61,7 +61,7 @@ final class ContinuousBackup {
     return BackgroundJob(name, every: interval, isPausable: true) { [self] _ in
       let host = context.host
       guard shipper.isReady, shipper.histories.isCleared, host.isServing,
-        host.members.filter(\.isLive).map(\.hostID).min() == host.hostID
+        host.members.filter(\.takesWork).map(\.hostID).min() == host.hostID
       else {
         return
       }

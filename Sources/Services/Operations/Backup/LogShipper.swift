@@ -95,7 +95,7 @@ final class LogShipper {
   /// The spool may stay in memory while shipping keeps up, and the other nodes' logs would cover a crash of this one.
   func chooseBuffering() {
     let keepsUp = caughtUpAt.map { context.world.clock.now - $0 < Self.interval * 2 } ?? false
-    let isCovered = context.host.members.count(where: \.isLive) > context.neededLogs
+    let isCovered = context.host.members.count(where: \.takesWork) > context.neededLogs
     context.logs.setBuffering(
       keepsUp && isCovered && failure == nil && !isStopping && context.logs.spooledBytes < Self.maxBufferedBytes)
   }

@@ -30,7 +30,7 @@ final class HealthSummariser {
 
   /// The first live member, and the next one that is in another rack if there is one.
   static func elect(among members: [ClusterMember]) -> [UUID] {
-    let live = members.filter(\.isLive)
+    let live = members.filter(\.takesWork)
     guard let first = live.min(by: { $0.hostID < $1.hostID }) else { return [] }
     let others = live.filter { $0.hostID != first.hostID }
     let elsewhere = others.filter { $0.rack != first.rack || $0.datacenter != first.datacenter }

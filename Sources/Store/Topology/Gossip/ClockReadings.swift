@@ -43,6 +43,8 @@ public struct ClockReadings: Sendable {
     readings[host] = Reading(origin: least...Self.origin(wallMicroseconds: wallMicroseconds, at: asked), taken: now)
   }
 
+  public var isEmpty: Bool { readings.isEmpty }
+
   public mutating func forget(_ host: UUID) { readings[host] = nil }
 
   /// Whether this node's clock is not borne out by most.

@@ -13,6 +13,12 @@ public struct Vitals: Equatable, Sendable {
     case lost = 2
   }
 
+  public enum Disk: UInt8, Sendable {
+    case working = 0
+    case rejectsWrites = 1
+    case stalled = 2
+  }
+
   /// Where a node stands with the metadata log.
   public enum Log: UInt8, Sendable {
     /// It keeps none, or knows of no leader.
@@ -64,6 +70,8 @@ public struct Vitals: Equatable, Sendable {
   public var endpoints = Endpoints()
   /// Since 1970; 0 if it has not crashed. It needs `FeatureGate.crashNotices`.
   public var lastCrashSeconds: Int64 = 0
+  /// It needs `FeatureGate.diskNotices`.
+  public var disk = Disk.working
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -83,10 +91,13 @@ extension Vitals: ByteCodable {
     for seconds in [recovery.repairedSeconds, recovery.hintSeconds, recovery.batchSeconds] { writer.seconds(seconds) }
     writer.varint(recovery.loss)
     writer.varint(recovery.acknowledgedLoss)
-    guard endpoints != Endpoints() || lastCrashSeconds != 0 else { return }
+    let hasNotices = lastCrashSeconds != 0 || disk != .working
+    guard endpoints != Endpoints() || hasNotices else { return }
     writer.lengthPrefixed(endpoints.driverAddress)
     writer.uint16(endpoints.mediaPort)
-    if lastCrashSeconds != 0 { writer.seconds(lastCrashSeconds) }
+    guard hasNotices else { return }
+    writer.seconds(lastCrashSeconds)
+    writer.uint8(disk.rawValue)
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -106,6 +117,8 @@ extension Vitals: ByteCodable {
     if reader.isAtEnd { return }
     endpoints.driverAddress = try reader.lengthPrefixedString(max: 64)
     endpoints.mediaPort = try reader.uint16()
-    if !reader.isAtEnd { lastCrashSeconds = try reader.seconds() }
+    if reader.isAtEnd { return }
+    lastCrashSeconds = try reader.seconds()
+    disk = Disk(rawValue: try reader.uint8()) ?? .rejectsWrites
   }
 }

@@ -19,6 +19,9 @@ public final class Membership {
   private static let maxToldAtOnce = 16
 
   private var core: GossipCore
+  private var probation = PeerProbation()
+  /// The last word of each member that is heard but not reached. It brings the member up once a connection is made.
+  private var awaitingConnection: [UUID: NodeStates] = [:]
   private let configuration = GossipCore.Configuration()
   private let identity: NodeIdentity
   private let metadata: Metadata
@@ -81,21 +84,50 @@ public final class Membership {
       core.restore(member, now: world.clock.now)
       peers.setEndpoint(Endpoint(member.address, member.internodePort), of: member.hostID)
     }
-    gossip.receive { [unowned self] message, from in
-      // Some may not know yet who has left. And what is said of a life to come could not be outlived.
-      let last = world.clock.wallSeconds + Self.maxAheadSeconds
-      var message = message
-      message.states.removeAll { state in
-        hasLeft(state.member.hostID) || (state.member.hostID != from && state.generation > last)
-      }
-      // A node that waits to join has no metadata to take the level from.
-      if message.probe != nil, metadata.snapshot.epoch == 0 { core.setProbing(true, now: world.clock.now) }
-      step { $0.received(message, from: from, now: world.clock.now, into: &$1) }
-      judgeEpochs(of: message.states.map(\.member.hostID))
-    }
+    gossip.receive { [unowned self] in receive($0, from: $1) }
     announcedEpoch = metadata.snapshot.epoch
     followLevel()
     metadata.observe { [unowned self] in changed($0) }
+  }
+
+  private func receive(_ message: NodeStates, from: UUID) {
+    guard admits(message, from: from) else { return }
+    // Some may not know yet who has left. And what is said of a life to come could not be outlived.
+    let last = world.clock.wallSeconds + Self.maxAheadSeconds
+    var message = message
+    message.states.removeAll { state in
+      hasLeft(state.member.hostID) || (state.member.hostID != from && state.generation > last)
+    }
+    // A node that waits to join has no metadata to take the level from.
+    if message.probe != nil, metadata.snapshot.epoch == 0 { core.setProbing(true, now: world.clock.now) }
+    step { $0.received(message, from: from, now: world.clock.now, into: &$1) }
+    judgeEpochs(of: message.states.map(\.member.hostID))
+  }
+
+  private func admits(_ message: NodeStates, from sender: UUID) -> Bool {
+    guard !core.isAlive(sender), metadata.snapshot.member(sender) != nil,
+      let state = message.states.first(where: { $0.member.hostID == sender }), !state.isLeaving
+    else { return true }
+    let isReachable = peers.trouble(at: Endpoint(state.member.address, state.member.internodePort)) == nil
+    // With another member down, this one may decide a quorum.
+    let members = metadata.snapshot.members
+    let isNeeded = members.count < 3 || members.contains { $0.hostID != sender && !metadata.isAlive($0.hostID) }
+    awaitingConnection[sender] = isReachable ? nil : NodeStates([state])
+    if probation.admits(
+      sender, generation: state.generation, isReachable: isReachable, isNeeded: isNeeded, now: world.clock.now)
+    {
+      return true
+    }
+    if !isReachable || message.probe?.wantsReply == true {
+      peers.expect(sender)
+      sendLocal(to: state.member)
+    }
+    return false
+  }
+
+  /// Why a member is down although its gossip arrives.
+  public func doubt(about hostID: UUID) -> PeerProbation.Doubt? {
+    metadata.isAlive(hostID) ? nil : probation.doubt(about: hostID, now: world.clock.now)
   }
 
   private func followLevel() {
@@ -106,10 +138,12 @@ public final class Membership {
   public func greeted(by host: UUID, epoch: UInt32) {
     greetedEpochs[host] = epoch
     judgeEpochs(of: [host])
+    if let message = awaitingConnection.removeValue(forKey: host) { receive(message, from: host) }
     if epoch > metadata.snapshot.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
   }
 
   public func connectionLost(to host: UUID) {
+    awaitingConnection[host] = nil
     step { $0.connectionLost(host, into: &$1) }
     judged(host)
   }
@@ -312,9 +346,12 @@ public final class Membership {
       sendLocal(to: member)
       vitals.ask(member.hostID) { [unowned self] in judged(member.hostID) }
     case .memberRemoved(let member):
+      probation.forget(member.hostID)
+      awaitingConnection[member.hostID] = nil
       remember()
       judged(member.hostID)
-    case .dead: break
+    case .dead(let member):
+      probation.wentDown(member.hostID, generation: state(of: member.hostID)?.generation ?? 0, now: world.clock.now)
     }
   }
 

@@ -93,6 +93,8 @@ public final class VitalsExchange {
     clocks.isWrong(origin, by: bound, now: world.clock.now) ? clocks.correction(of: origin, now: world.clock.now) : nil
   }
 
+  public var hasComparedClocks: Bool { !clocks.isEmpty }
+
   private var origin: Int64 {
     ClockReadings.origin(wallMicroseconds: world.clock.wallMicroseconds, at: world.clock.now)
   }
