@@ -360,7 +360,7 @@ let modules: [Module] = [
       "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CJemalloc", "CLI", "Canary", "Configure",
       "Connect", "Crypto", "Data", "EdgeAPI", "Encoding", "Fleet", "KeyServer", "Licensing", "LocalSystem", "Loop",
       "Media", "MediaStore", "Node", "Operate", "Platform", "Storage", "Text", "Web", "World",
-    ], system: ["Glibc"]),
+    ], system: ["Glibc"], tests: ["TestWorld"]),
   Module(
     "Sources/Commands/Edges",
     imports: [

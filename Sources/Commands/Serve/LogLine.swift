@@ -1,9 +1,9 @@
 // A node's log: written by its process to standard error, read back by `marquee cluster` where a node has stopped.
 
 import Base
-import CLI
 import Data
 import Node
+import Text
 import World
 
 /// One line for each event on standard error: time, level, event, then its facts.
@@ -11,27 +11,34 @@ public final class LineLog: AdjustableLogSink {
   /// Written at every level: `ServedNode` tells by them whether a node crashed or was stopped.
   private static let lifecycleEvents = ["serving", "stopped"]
 
-  private let clock: any Clock
+  private let clock: any Clock & Timers
+  private lazy var output = LogOutput(timers: clock) { [unowned self] in
+    line(.warning, "log lines were dropped, because they could not be written", [("count", "\($0)")])
+  }
   private let rotation = LogRotation()
   private let format: Configuration.Logging.Format
   public var level: LogLevel
 
-  private init(clock: any Clock, _ settings: Configuration.Logging) {
+  private init(clock: any Clock & Timers, _ settings: Configuration.Logging) {
     self.clock = clock
     format = settings.format
     level = settings.level
   }
 
-  public static func logger(clock: any Clock, _ settings: Configuration.Logging) -> Logger {
+  public static func logger(clock: any Clock & Timers, _ settings: Configuration.Logging) -> Logger {
     Logger(sink: LineLog(clock: clock, settings), minimum: .debug)
   }
 
   public func write(level: LogLevel, event: String, facts: [(String, String)]) {
     guard level >= self.level || Self.lifecycleEvents.contains(event) else { return }
+    rotation?.rotateIfFull()
+    output.write(line(level, event, facts))
+  }
+
+  private func line(_ level: LogLevel, _ event: String, _ facts: [(String, String)]) -> String {
     let time = CivilTime.timestampText(milliseconds: clock.wallMicroseconds / 1000, separator: "T")
     let all = [("time", time), ("level", "\(level)"), ("event", event)] + facts
-    rotation?.rotateIfFull()
-    Console.error((format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n")
+    return (format == .json ? LogLine.json(all) : LogLine.text(all)).escapingControls + "\n"
   }
 }
 
