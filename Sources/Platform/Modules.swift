@@ -170,7 +170,7 @@ final class Assembly {
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
     world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
-    isEmailPaused: { [billing] in try await billing?.isPaused() ?? false }, seller: billing, logger: host.log,
+    isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing, logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     featureLevel: { [host] in host.featureLevel })
 

@@ -10,11 +10,12 @@ import World
 extension Command {
   static var resumeBillingCommand: Command {
     .remote(
-      ["billing", "resume"], "Resumes billing and email after a restore from a backup.",
+      ["billing", "resume"], "Resumes billing and email after a restore or a long stop.",
       options: [OptionRule(name: "--dry-run", help: "Shows what would be recorded, and changes nothing.")],
       notes:
         "First compares the ledger with the payment provider's charges and refunds since the restored second, and"
-        + " records those that it lacks. Stop the old cluster before you run it. It is safe to run again.",
+        + " records those that it lacks. Stop the old cluster before you run it. It is safe to run again."
+        + "\nAfter a stop of more than two days, first check that the nodes' date is right.",
       resumeBilling)
   }
 
@@ -34,8 +35,18 @@ extension Command {
   }
 
   private static func lines(of report: ResumeReport) -> [String] {
-    guard report.restoredSeconds != nil else { return ["this cluster was never restored, and billing is not paused"] }
-    var lines = TextTable.lines([
+    var lines: [String] = []
+    if let seconds = report.stoppedSeconds {
+      lines = [
+        "billing last ran at \(TextTable.time(seconds &* 1000))",
+        "renewals that fell due since then begin on the day that billing resumes",
+      ]
+    }
+    guard report.restoredSeconds != nil else {
+      if lines.isEmpty { return ["this cluster was never restored, and billing is not paused"] }
+      return lines + [report.isPaused ? "nothing was changed; billing is still paused" : "billing is running"]
+    }
+    lines += TextTable.lines([
       ["charges and refunds at the provider", "\(report.listed)"], ["already in the ledger", "\(report.known)"],
       [report.isDryRun ? "charges to record" : "charges recorded", "\(report.recordedCharges)"],
       [report.isDryRun ? "refunds to record" : "refunds recorded", "\(report.recordedRefunds)"],

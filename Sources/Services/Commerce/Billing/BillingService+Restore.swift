@@ -16,16 +16,28 @@ extension BillingService {
         + " then run `marquee billing resume`.")
   }
 
-  /// Whether billing and all email wait for an operator.
-  public func isPaused() async throws -> Bool { try await store.restores.state().isPaused }
+  /// Whether all email waits for an operator.
+  public func isEmailPaused() async throws -> Bool { try await store.restores.state().awaitsComparison }
 
   /// Keeps the finding and the metric current on a node that gets no billing requests.
   var pauseJob: BackgroundJob {
-    BackgroundJob("billing_pause", every: .seconds(2)) { _ in _ = try await self.store.restores.state() }
+    BackgroundJob("billing_pause", every: .seconds(2)) { [self] round in
+      _ = try await store.restores.state()
+      guard featureLevel().allows(.billingClock) else { return }
+      try await store.restores.advanceClock(isOwner: round.owns("billing_clock"))
+    }
   }
 
   var pauseFindings: [ServiceFinding] {
-    guard store.restores.wasPaused else { return [] }
+    let state = store.restores.lastState
+    guard state.isPaused else { return [] }
+    guard state.awaitsComparison else {
+      return [
+        ServiceFinding(
+          "billing", "billing is paused, because it last ran more than two days from now",
+          remedy: "correct the clocks if the date is wrong; otherwise run `marquee billing resume`")
+      ]
+    }
     return [
       ServiceFinding("billing", "billing and email are paused after a restore", remedy: "run `marquee billing resume`")
     ]

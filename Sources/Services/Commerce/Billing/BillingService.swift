@@ -284,7 +284,8 @@ extension BillingService: Service {
 
   public static var tables: [ServiceTable] {
     let own = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table] + InvoiceNumbers.tables + Prices.tables
-    return own + [LedgerSummary.table, InvoiceQueue.table, ScheduleShards.table] + TestProvider.tables
+    return own + [LedgerSummary.table, InvoiceQueue.table, ScheduleShards.table, BillingClock.table]
+      + TestProvider.tables
   }
 
   /// The test provider has pages of its own.
@@ -314,7 +315,8 @@ extension BillingService: Service {
       "billing_late_seconds", "Seconds that the most overdue account has waited for billing.",
       schedule?.lateSeconds ?? 0)
     let paused = ServiceGauge(
-      "billing_paused", "1 while billing and email are paused after a restore.", store.restores.wasPaused ? 1 : 0)
+      "billing_paused", "1 while billing is paused after a restore or a long stop.",
+      store.restores.lastState.isPaused ? 1 : 0)
     return total("payments", "Payments completed by this node, by outcome.", by: "outcome", ["succeeded", "failed"])
       + total(
         "webhooks", "Payment provider webhooks, by outcome. A stray one reports a charge that is not in the ledger.",

@@ -105,6 +105,7 @@ final class BillingStore {
       id: id, books: Books(prices: try await prices.book(), nowMilliseconds: clock.wallMilliseconds))
     record.restore = try await restores.state()
     record.books.seriesSuffix = record.restore.seriesSuffixes.last
+    record.books.resumedSeconds = record.restore.clock.resumedSeconds
     let kinds = "('account', 'adjustment', 'document', 'payment', 'tasks')"
     for row in try await strong.read(
       "SELECT version, kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN \(kinds)", [.uuid(id)])

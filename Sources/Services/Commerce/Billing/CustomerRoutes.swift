@@ -148,7 +148,7 @@ extension BillingService {
   }
 
   private func cancel(_ record: inout BillingRecord, when: Cancellation.Time) async throws {
-    let isPaused = record.restore.isPaused
+    let isPaused = record.restore.awaitsComparison
     try await act(on: &record, isSettledFirst: when == .never) {
       try when == .now ? $0.endNow() : $0.setEnding(when != .never, pauseMonths: 0)
       if isPaused { $0.noteCancellation(when != .never) }

@@ -28,16 +28,19 @@ final class Reconciliation {
     report.isDryRun = isDryRun
     report.isPaused = restore.isPaused
     report.restoredSeconds = restore.restoredSeconds
+    report.stoppedSeconds = restore.hasTimeGap ? restore.clock.ranSeconds : nil
   }
 
   func run() async {
     do {
-      if let seconds = restore.restoredSeconds {
+      // A stop alone leaves nothing to compare.
+      if let seconds = restore.restoredSeconds, restore.awaitsComparison || !restore.hasTimeGap {
         try await compare()
-        if !report.isDryRun {
-          try await store.restores.liftPause(ofSecond: seconds)
-          report.isPaused = false
-        }
+        if !report.isDryRun { try await store.restores.liftPause(ofSecond: seconds) }
+      }
+      if !report.isDryRun {
+        try await store.restores.closeTimeGap()
+        report.isPaused = false
       }
       report.state = .done
     } catch {

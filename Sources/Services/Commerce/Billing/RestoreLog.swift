@@ -1,5 +1,5 @@
 // The restores that the ledger has been through. Each begins an invoice number series, and pauses billing and email
-// until an operator has compared the ledger with the payment provider.
+// until an operator has compared the ledger with the payment provider. A long stop pauses billing too (`BillingClock`).
 
 import Base
 import Sessions
@@ -14,12 +14,16 @@ struct RestoreState {
   /// From when the ledger may lack what the provider has done. It is earlier than `restoredSeconds` if the backup was
   /// taken during the pause of an earlier restore.
   var gapSeconds: Int64 = 0
-  var isPaused = false
+  var awaitsComparison = false
+  var clock = BillingClock()
+  var hasTimeGap = false
+
+  var isPaused: Bool { awaitsComparison || hasTimeGap }
 
   func requireRunning() throws(Problem) {
     guard isPaused else { return }
     throw Problem(
-      503, "billing-paused", "Billing is paused after a restore from a backup",
+      503, "billing-paused", "Billing is paused after \(awaitsComparison ? "a restore from a backup" : "a long stop")",
       "Nothing was charged. Try again once an operator has run `marquee billing resume`.", retryAfterSeconds: 300)
   }
 }
@@ -34,8 +38,8 @@ final class RestoreLog {
   private let epoch: () -> UInt64?
   private var cached: (state: RestoreState, epoch: UInt64?, at: Instant)?
 
-  /// - Parameter epoch: nil during a restore, and another number after it than before. Only a restore begins a pause,
-  ///   so billing that runs reads nothing here while the number stays the same.
+  /// - Parameter epoch: nil during a restore, and another number after it than before. While it stays the same,
+  ///   billing that runs reads nothing here for days.
   init(session: StrongSession, world: World, epoch: @escaping () -> UInt64?) {
     self.session = session
     self.world = world
@@ -43,10 +47,11 @@ final class RestoreLog {
   }
 
   /// As the last read found it.
-  var wasPaused: Bool { cached?.state.isPaused ?? false }
+  var lastState: RestoreState { cached?.state ?? RestoreState() }
 
   func state() async throws(QueryFailure) -> RestoreState {
     guard let cached, cached.epoch != nil, cached.epoch == epoch(),
+      cached.state.hasTimeGap == cached.state.clock.hasGap(at: world.clock.wallSeconds),
       !cached.state.isPaused || world.clock.now - cached.at < Self.maxPausedAge
     else { return try await read() }
     return cached.state
@@ -60,15 +65,17 @@ final class RestoreLog {
     do {
       for row in try await session.read("SELECT * FROM marquee_strong.billing_restores WHERE scope = 'all'") {
         let seconds: Int64 = try row.required("restored_second")
-        if !state.isPaused { state.gapSeconds = seconds }
+        if !state.awaitsComparison { state.gapSeconds = seconds }
         state.restoredSeconds = seconds
         state.seriesSuffixes.append(try row.required("series_suffix"))
-        state.isPaused = try row.required("is_paused")
+        state.awaitsComparison = try row.required("is_paused")
       }
     } catch {
       // During an upgrade the table may not exist yet.
       guard error.saysSchemaIsMissing else { throw error }
     }
+    state.clock = try await BillingClock.read(in: session)
+    state.hasTimeGap = state.clock.hasGap(at: world.clock.wallSeconds)
     cached = (state, epochBefore, began)
     return state
   }
@@ -80,6 +87,24 @@ final class RestoreLog {
     _ = try await session.settle(
       "INSERT INTO marquee_strong.billing_restores (scope, restored_second, series_suffix, is_paused)"
         + " VALUES ('all', ?, ?, true) IF NOT EXISTS", [.int(restore.seconds), .text(suffix)])
+    try await read()
+  }
+
+  /// Notes that billing runs now, about once an hour.
+  /// - Parameter isOwner: whether it is this node's turn. Any node makes the first note.
+  func advanceClock(isOwner: Bool) async throws(QueryFailure) {
+    let clock = try await state().clock
+    let now = world.clock.wallSeconds
+    guard isOwner || clock.ranSeconds == nil, clock.isDueToAdvance(at: now) else { return }
+    try await clock.advance(to: now, in: session)
+    try await read()
+  }
+
+  /// Accepts the present time after a long stop.
+  func closeTimeGap() async throws(QueryFailure) {
+    let state = try await read()
+    guard state.hasTimeGap else { return }
+    try await state.clock.advance(to: world.clock.wallSeconds, in: session)
     try await read()
   }
 

@@ -31,6 +31,7 @@ public struct ResumeReport: APIObject {
   public var isDryRun = false
   public var isPaused = false
   public var restoredSeconds: Int64?
+  public var stoppedSeconds: Int64?
   public var listed = 0
   public var known = 0
   public var recordedCharges = 0
@@ -43,6 +44,7 @@ public struct ResumeReport: APIObject {
     field("is_dry_run", &isDryRun)
     field("is_paused", &isPaused, "Whether billing and email are still paused.")
     field("restored_second", &restoredSeconds, "Seconds since 1970. Absent if the cluster was never restored.")
+    field("stopped_second", &stoppedSeconds, "When billing last ran, if that is more than two days from now.")
     field("listed", &listed, "The provider's charges and refunds since then, including failed ones.")
     field("known", &known, "Those that the ledger already had.")
     field("recorded_charges", &recordedCharges, "Charges that were added to the ledger, or would be.")

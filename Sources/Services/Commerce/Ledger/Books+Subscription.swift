@@ -312,6 +312,10 @@ extension Books {
     var next = before
     // Nobody pays for the days of an outage on which he could not watch.
     if before.state == .paused, next.nextDay < dueDay { next.move(to: today) }
+    if let seconds = resumedSeconds {
+      let resumed = Day(atMilliseconds: max(0, min(seconds, nowMilliseconds / 1000)) * 1000, in: market?.zone)
+      if next.nextDay < resumed { next.move(to: resumed) }
+    }
     guard let listing = listing(of: (next.nextTerms ?? next.terms).id, on: next.nextDay) else { return nil }
     next.nextTerms = nil
     next.promotion = before.nextPromotion

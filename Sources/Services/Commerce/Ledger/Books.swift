@@ -21,6 +21,8 @@ public struct Books {
   public var delayMilliseconds: Int64 = 0
   /// The `Document.seriesSuffix` of new documents.
   public var seriesSuffix: String?
+  /// When billing last resumed after a long stop, since 1970. No renewal begins before that day.
+  public var resumedSeconds: Int64?
 
   public init(prices: PriceBook, nowMilliseconds: Int64) {
     (self.prices, self.nowMilliseconds) = (prices, nowMilliseconds)

@@ -49,7 +49,7 @@ public final class TakeDowns {
     do throws(QueryFailure) {
       _ = try await session.settle(
         "UPDATE marquee_strong.take_down_version SET version = ? WHERE id = 0 IF version != ?", [version, version])
-    } catch .invalid {
+    } catch  where error.saysSchemaIsMissing {
       // Until an upgrade has added the table, no node remembers anything.
       return
     }

@@ -57,7 +57,10 @@ public final class StrongSession {
 
   /// The same, but nil while an upgrade has not added the table.
   public func readCommittedIfCreated(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows? {
-    do throws(QueryFailure) { return try await readCommitted(statement) } catch .invalid { return nil }
+    do throws(QueryFailure) { return try await readCommitted(statement) } catch {
+      guard error.saysSchemaIsMissing else { throw error }
+      return nil
+    }
   }
 
   /// Writes without a condition. Every later `read` sees it.

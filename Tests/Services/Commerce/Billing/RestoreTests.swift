@@ -40,7 +40,7 @@ extension BillingBed {
   }
 
   @discardableResult
-  fileprivate func resume(isDryRun: Bool = false) throws -> ResumeReport {
+  func resume(isDryRun: Bool = false) throws -> ResumeReport {
     #expect(try staff(.post, "/billing/resumption", #"{"is_dry_run":\#(isDryRun)}"#).status == 202)
     loop.drain()
     return ResumeReport(response: try #require(try staff(.get, "/billing/resumption").json))

@@ -1,0 +1,58 @@
+import Base
+import Checkers
+import TestWeb
+import TestWorld
+import Testing
+import Web
+
+@testable import Billing
+@testable import Ledger
+
+@Suite struct LongStopTests {
+  private static let day: Int64 = 86_400_000_000
+  private let bed: BillingBed
+
+  init() throws {
+    bed = try BillingBed()
+    try bed.add(country: "US")
+    try bed.choose("basic")
+    try run()
+    try #require(try bed.books().documents.count == 1)
+  }
+
+  private func run(afterDays days: Int64 = 0) throws {
+    bed.loop.clock.wallMicroseconds += days * Self.day
+    try bed.loop.run { try await bed.service.pauseJob.runOnce(in: bed.loop.world) }
+    try bed.rest()
+  }
+
+  @Test func afterAYearBillingAsksAndChargesNoMonthOfTheStop() throws {
+    try run(afterDays: 360)
+    try bed.rest(on: bed.otherNode())
+    #expect(try bed.choose("premium").problem == "billing-paused")
+    #expect(try bed.resume(isDryRun: true).stoppedSeconds != nil)
+    try run()
+    #expect(try bed.books().documents.count == 1 && bed.plan() == "basic")
+    #expect(bed.service.pauseFindings.count == 1)
+
+    #expect(try !bed.resume().isPaused)
+    try run()
+    let books = try bed.books()
+    #expect(books.documents.count == 2 && books.documents.last?.from == books.today)
+    #expect(try bed.audit().problems.isEmpty)
+  }
+
+  @Test(arguments: [40, -40] as [Int64])
+  func correctingTheClocksEndsThePause(days: Int64) throws {
+    try run(afterDays: days)
+    #expect(bed.service.pauseFindings.count == 1)
+    try run(afterDays: -days)
+    #expect(bed.service.pauseFindings.isEmpty)
+    #expect(try bed.books().documents.count == 1)
+  }
+
+  @Test func daysThatPassOneByOneAreNoStop() throws {
+    for _ in 0..<32 { try run(afterDays: 1) }
+    #expect(try bed.books().documents.count == 2)
+  }
+}
