@@ -15,6 +15,8 @@ enum StreamRefusal: ProblemConvertible, Equatable {
   case signedOut
   /// A metered stream has been served all its bytes.
   case budgetSpent
+  /// The request came late, and would end a stream that its device has begun since.
+  case superseded
 
   var problem: Problem {
     switch self {
@@ -27,6 +29,10 @@ enum StreamRefusal: ProblemConvertible, Equatable {
     case .planChanged:
       Problem(409, "plan-changed", "The plan was downgraded", "Request a new manifest.")
     case .signedOut: .signedOut
+    case .superseded:
+      Problem(
+        409, "superseded", "This device has begun another stream",
+        "Request the manifest again, and keep the connection open.")
     case .budgetSpent: Problem(403, "stream-budget", "The stream's byte budget is spent", "Request a new manifest.")
     }
   }

@@ -32,6 +32,7 @@ struct CheckedStream {
 public final class Streams: StreamSlots {
   /// A player renews each 20 s; who does not is gone within a minute.
   static let leaseMilliseconds: Int64 = 45_000
+  private static let lateMilliseconds: Int64 = 2_000
   /// As many as an account has devices.
   private static let maxPausedStreams = 30
 
@@ -102,6 +103,9 @@ public final class Streams: StreamSlots {
     try await store.change(userID) { record in
       try record.check(stream.sessionID)
       if record.streams.contains(where: { $0.id == stream.id }) { return ((), []) }
+      if record.streams.contains(where: { $0.isSameDevice(as: stream) && isLate(stream, after: $0) }) {
+        throw StreamRefusal.superseded
+      }
       // A device plays one thing at a time: the next takes the place of the last.
       let (others, silent) = try await sort(record.streams.filter { !$0.isSameDevice(as: stream) })
       guard others.count < limit else { throw StreamRefusal.full(others) }
@@ -115,6 +119,16 @@ public final class Streams: StreamSlots {
       return ((), changes)
     }
     surplus += displaced
+  }
+
+  /// A request that has waited in a socket looks new, but its client has hung up. One that was held up later has an
+  /// older ID than its retry, by more than nodes' clocks differ.
+  private func isLate(_ stream: PlayingStream, after other: PlayingStream) -> Bool {
+    if RequestContext.current?.hasClientLeft == true { return true }
+    guard let own = TimeUUIDs.milliseconds(of: stream.id), let others = TimeUUIDs.milliseconds(of: other.id) else {
+      return false
+    }
+    return own + Self.lateMilliseconds < others && others <= clock.wallMilliseconds
   }
 
   /// Renews a stream's slot and its media URLs.

@@ -75,7 +75,10 @@ final class HTTPConnection: StreamHandler {
     outputChanged()
   }
 
-  func ended() { step { $0.peerEnded(now: $1, into: &$2) } }
+  func ended() {
+    exchange?.request.noteClientLeft()
+    step { $0.peerEnded(now: $1, into: &$2) }
+  }
 
   func closed(_ failure: WireFailure?) {
     isClosed = true
@@ -183,7 +186,7 @@ final class HTTPConnection: StreamHandler {
         answer(listener.dispatcher.answer(to: refusal))
         return
       }
-      let exchange = HTTPExchange(connection: self)
+      let exchange = HTTPExchange(admitted, connection: self)
       self.exchange = exchange
       let body = RequestBody { completion in exchange.pull(completion) }
       exchange.task = listener.dispatcher.serve(
@@ -287,9 +290,13 @@ final class HTTPConnection: StreamHandler {
 private final class HTTPExchange {
   private var connection: HTTPConnection?
   private var completion: RequestBody.Completion?
+  let request: AdmittedRequest
   var task: SpawnedTask?
 
-  init(connection: HTTPConnection) { self.connection = connection }
+  init(_ request: AdmittedRequest, connection: HTTPConnection) {
+    self.request = request
+    self.connection = connection
+  }
 
   func pull(_ completion: @escaping RequestBody.Completion) {
     guard let connection else {
@@ -315,6 +322,7 @@ private final class HTTPExchange {
 
   func cutOff() {
     connection = nil
+    request.noteClientLeft()
     deliver(.failure(Self.gone))
     task?.cancel()
   }

@@ -15,6 +15,8 @@ public struct AdmittedRequest {
   var context: RequestContext
   /// In place of a new `RequestIDs.time`, for a request that the node itself makes again and again.
   public var time: UUID?
+
+  public func noteClientLeft() { context.hasClientLeft = true }
 }
 
 /// What becomes of a request once its head is read.

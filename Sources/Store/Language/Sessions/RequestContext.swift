@@ -50,6 +50,8 @@ public final class RequestContext {
   public let deadline: Instant?
   /// Whom it is about, where its path is not to be written down.
   public var subject: String?
+  /// The client has closed its side of the connection, so it has probably given up.
+  public var hasClientLeft = false
   /// Nil where the answer is made of nothing stored.
   public private(set) var servedLevel: ServedLevel?
 
