@@ -147,6 +147,10 @@ final class Assembly {
     return AccountStore(session: accountSession, signOuts: signOuts, world: world)
   }()
 
+  private lazy var grace = OutageGrace(seconds: host.settings[PlaybackSettings.self].outageGraceSeconds) { [host] in
+    host.featureLevel.allows(.outageGrace) ? host.outageAge : nil
+  }
+
   private lazy var staff = StaffDirectory(
     session: accountSession, clock: world.clock,
     settings: host.settings[StaffSettings.self])
@@ -161,7 +165,7 @@ final class Assembly {
     return Streams(
       store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing,
       takeDowns: takeDowns,
-      addresses: addresses, clock: world.clock)
+      addresses: addresses, grace: grace, clock: world.clock)
   }()
 
   private lazy var streamChecks = StreamChecks(streams: streams, clock: world.clock)
@@ -169,7 +173,7 @@ final class Assembly {
 
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
-    world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
+    grace: grace, world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
     isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing, logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     featureLevel: { [host] in host.featureLevel })

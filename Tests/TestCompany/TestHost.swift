@@ -22,6 +22,7 @@ public final class TestHost: ServiceHost {
   public var featureLevel = FeatureLevel.newest
   public let isAlone = true
   public let isStoreExternal = false
+  public let outageAge: Duration? = nil
   public let isServing = true
   public let isMigrating = false
   public let isRestoring = false

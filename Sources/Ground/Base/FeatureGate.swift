@@ -8,7 +8,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
-  case crashNotices, diskNotices, billingClock
+  case crashNotices, diskNotices, billingClock, outageGrace
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -54,6 +54,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .crashNotices: (5, "Other nodes' crashes in marquee status")
     case .diskNotices: (5, "Other nodes' full and stalled disks in marquee status")
     case .billingClock: (5, "The pause of billing after a long stop or a jump of all clocks")
+    case .outageGrace: (5, "Streams and browsing that go on without a quorum")
     }
   }
 

@@ -72,6 +72,7 @@ final class NodeHost: ServiceHost {
   var featureLevel: FeatureLevel { metadata.snapshot.level }
   var isStoreExternal: Bool { externalStore != nil }
   var isAlone: Bool { !isStoreExternal && absences.isAlone }
+  var outageAge: Duration? { isStoreExternal ? nil : node.health.outageAge }
   var isServing: Bool { node.isServing }
   var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
   var isRestoring: Bool { metadata.isRestoring }

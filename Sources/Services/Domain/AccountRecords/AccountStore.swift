@@ -13,6 +13,10 @@ public final class AccountStore {
   private static let maxTries = 24
   private static let table = "marquee_strong.accounts"
   static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
+  /// Names its columns, so that a table of an older release is told from a fault.
+  private static let selectAccount =
+    "SELECT version, password, is_confirmed, leaving, kind, id, session_id, device, esn, turn, created_at, used_at,"
+    + " lock_id, video_id, profile_id, held_until, plan FROM \(table) WHERE user_id = ?"
   /// So far apart nodes' clocks may be: what ends by another's is held to be there a while longer.
   public static let skewMilliseconds: Int64 = 10_000
 
@@ -37,11 +41,19 @@ public final class AccountStore {
   }
 
   public func read(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
+    try Self.record(of: await session.read(Self.selectAccount, [.uuid(userID)]))
+  }
+
+  /// The account as one replica has it, without the sessions and their streams that this node has heard are ending.
+  public func lastKnown(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
+    var record = try Self.record(of: await session.atOneReplica(SimpleStatement(Self.selectAccount, [.uuid(userID)])))
+    record.signIns.removeAll { signOuts.isListed($0.id) }
+    record.streams.removeAll { $0.sessionID.map(signOuts.isListed) == true }
+    return record
+  }
+
+  private static func record(of rows: Rows) throws(QueryFailure) -> AccountRecord {
     var record = AccountRecord()
-    // Named, so that a table of an older release is told from a fault.
-    let rows = try await session.read(
-      "SELECT version, password, is_confirmed, leaving, kind, id, session_id, device, esn, turn, created_at, used_at,"
-        + " lock_id, video_id, profile_id, held_until, plan FROM \(Self.table) WHERE user_id = ?", [.uuid(userID)])
     for row in rows {
       record.version = try row.optional("version")
       record.password = try row.optional("password")

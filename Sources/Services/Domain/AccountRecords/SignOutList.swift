@@ -124,6 +124,8 @@ public final class SignOutList {
     return true
   }
 
+  func isListed(_ sessionID: UUID) -> Bool { entries.get(sessionID) != nil }
+
   private func covers(_ token: SessionToken) -> Bool {
     guard let coverage else { return false }
     return token.issuedAt >= coverage.since && clock.now - coverage.readAt < Self.maxAge

@@ -17,6 +17,8 @@ public final class StreamChecks: StreamAuthority {
   private let clock: any Clock
   /// The token of each metered stream's last renewal through this node.
   private var leaseTokens = BoundedCache<UUID, String>(capacity: 32_768)
+  /// What this node has granted each stream without a quorum. The stored budget does not show it.
+  private var provisionalBytes = BoundedCache<UUID, Int64>(capacity: 32_768)
 
   public init(streams: Streams, clock: any Clock) {
     self.streams = streams
@@ -32,7 +34,13 @@ public final class StreamChecks: StreamAuthority {
     guard let userID = check.meteredUserID else {
       return StreamAllowance(endsAt: try await streams.urlExpirySeconds(of: check.streamID))
     }
-    do { return try await renew(check, of: userID) } catch {
+    do {
+      return try await streams.grace.run {
+        try await renew(check, of: userID)
+      } orElse: {
+        try await renewProvisionally(check, of: userID)
+      }
+    } catch {
       let problem = Problem(error)
       guard problem.status < 500 else { throw error }
       // The URL may have leaked, so the refusal must not list the account's devices.
@@ -49,11 +57,34 @@ public final class StreamChecks: StreamAuthority {
     guard budget.bytes > 0 else { throw StreamRefusal.budgetSpent }
     let renewal = try await streams.renew(id, of: userID, sessionID: stream.sessionID, lease: leaseTokens.get(id))
     leaseTokens.set(id, renewal.lease)
+    var allowance = allowance(within: budget, at: now)
+    if check.bytes > 0 { try await reserve(check, of: userID, into: &allowance) }
+    return allowance
+  }
+
+  private func renewProvisionally(_ check: StreamCheck, of userID: UUID) async throws -> StreamAllowance? {
+    let now = nowSeconds
+    guard var budget = try await streams.lastKnown(check.streamID, of: userID)?.budget else { return nil }
+    let granted = provisionalBytes.get(check.streamID) ?? 0
+    budget.bytes -= granted
+    guard check.bytes < budget.bytes, now < budget.endsAtMilliseconds / 1000 else { return nil }
+    let reserved = check.bytes == 0 ? 0 : Self.reservation(for: check, from: budget)
+    provisionalBytes.set(check.streamID, granted + reserved)
+    budget.bytes -= reserved
+    var allowance = allowance(within: budget, at: now)
+    allowance.reservedBytes = reserved
+    return allowance
+  }
+
+  private func allowance(within budget: StreamBudget, at now: Int64) -> StreamAllowance {
     var allowance = StreamAllowance(endsAt: min(now + passSeconds, budget.endsAtMilliseconds / 1000))
     allowance.checkAt = min(now + Self.intervalSeconds, allowance.endsAt)
     allowance.unreservedBytes = budget.bytes
-    if check.bytes > 0 { try await reserve(check, of: userID, into: &allowance) }
     return allowance
+  }
+
+  private static func reservation(for check: StreamCheck, from budget: StreamBudget) -> Int64 {
+    check.bytes + max(0, budget.bytes - check.bytes) / reserveDivisor
   }
 
   /// A request that the budget cannot cover empties it, so that a spent stream does not go on holding its slot. If a
@@ -63,7 +94,7 @@ public final class StreamChecks: StreamAuthority {
       guard var budget = record.streams.first(where: { $0.id == check.streamID })?.budget else {
         throw StreamRefusal.ended
       }
-      allowance.reservedBytes = check.bytes + max(0, budget.bytes - check.bytes) / Self.reserveDivisor
+      allowance.reservedBytes = Self.reservation(for: check, from: budget)
       budget.bytes = max(0, budget.bytes - allowance.reservedBytes)
       allowance.unreservedBytes = budget.bytes
       return ((), [AccountStore.set(budget, ofStream: check.streamID, of: userID)])

@@ -16,6 +16,7 @@ import World
 public final class StreamLeases {
   private static let table = "marquee_strong.stream_leases"
   private static let update = "UPDATE \(table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?"
+  private static let select = "SELECT held_until FROM \(table) WHERE stream_id = ?"
   private static let signatureBytes = 16
 
   private let session: StrongSession
@@ -69,15 +70,25 @@ public final class StreamLeases {
   }
 
   private func write(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
-    let statement = SimpleStatement(
-      Self.update, [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
-    return try await session.writeAtQuorum(statement)
+    try await session.writeAtQuorum(Self.statement(id, until: until, keptSeconds: keptSeconds))
+  }
+
+  /// Tells media servers of a renewal without a quorum. At worst it keeps a slot from being given away.
+  func publishToOneReplica(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) {
+    _ = try await session.atOneReplica(Self.statement(id, until: until, keptSeconds: keptSeconds))
+  }
+
+  private static func statement(_ id: UUID, until: Int64, keptSeconds: Int64) -> SimpleStatement {
+    SimpleStatement(update, [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
   }
 
   /// Since 1970; nil if the lease was never extended, or long ago.
   func heldUntilMilliseconds(of id: UUID) async throws(QueryFailure) -> Int64? {
-    try await session.read("SELECT held_until FROM \(Self.table) WHERE stream_id = ?", [.uuid(id)]).first?
-      .optional("held_until")
+    try await session.read(Self.select, [.uuid(id)]).first?.optional("held_until")
+  }
+
+  func lastKnownHeldUntilMilliseconds(of id: UUID) async throws(QueryFailure) -> Int64? {
+    try await session.atOneReplica(SimpleStatement(Self.select, [.uuid(id)])).first?.optional("held_until")
   }
 
   private func end(of id: UUID, token: String) -> Int64? {

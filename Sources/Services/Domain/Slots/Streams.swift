@@ -43,6 +43,7 @@ public final class Streams: StreamSlots {
   private let seller: (any PlanSeller)?
   private let takeDowns: TakeDowns
   let addresses: MediaAddresses
+  let grace: OutageGrace
   private let clock: any Clock
   /// Streams that fell silent and lost their place while their addresses were still good. Their players have crashed,
   /// or are cut off and play on beyond the limit: no node can tell which.
@@ -51,7 +52,7 @@ public final class Streams: StreamSlots {
   public init(
     store: AccountStore, leases: StreamLeases, watched: WatchedStreams, session: StrongSession,
     seller: (any PlanSeller)?, takeDowns: TakeDowns,
-    addresses: MediaAddresses, clock: any Clock
+    addresses: MediaAddresses, grace: OutageGrace, clock: any Clock
   ) {
     self.store = store
     self.leases = leases
@@ -60,6 +61,7 @@ public final class Streams: StreamSlots {
     self.seller = seller
     self.takeDowns = takeDowns
     self.addresses = addresses
+    self.grace = grace
     self.clock = clock
   }
 
@@ -91,8 +93,14 @@ public final class Streams: StreamSlots {
   }
 
   /// When the pass of a stream's last renewal expires, since 1970; 0 if none is known.
-  func urlExpirySeconds(of id: UUID) async throws(QueryFailure) -> Int64 {
-    try await leases.heldUntilMilliseconds(of: id).map { urlExpiryMilliseconds(heldUntil: $0) / 1000 } ?? 0
+  func urlExpirySeconds(of id: UUID) async throws -> Int64 {
+    func seconds(_ heldUntil: Int64?) -> Int64 { heldUntil.map { urlExpiryMilliseconds(heldUntil: $0) / 1000 } ?? 0 }
+    return try await grace.run {
+      seconds(try await leases.heldUntilMilliseconds(of: id))
+    } orElse: {
+      let end = seconds(try await leases.lastKnownHeldUntilMilliseconds(of: id))
+      return end > clock.wallSeconds ? end : nil
+    }
   }
 
   /// Lets a device play.
@@ -135,6 +143,41 @@ public final class Streams: StreamSlots {
   /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
   /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
   public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
+    try await grace.run {
+      try await renewAtQuorum(id, of: account, lease: lease)
+    } orElse: {
+      try await renewProvisionally(id, of: account)
+    }
+  }
+
+  /// The lease that it returns is not extended, so the first renewal after the outage checks the account again.
+  private func renewProvisionally(_ id: UUID, of account: Account) async throws -> StreamRenewal? {
+    let began = clock.wallMilliseconds
+    guard let stream = try await lastKnown(id, of: account.userID), stream.sessionID == account.sessionID,
+      stream.budget == nil
+    else { return nil }
+    // A player that uses the new pass does not need this.
+    try? await leases.publishToOneReplica(id, until: began + Self.leaseMilliseconds, keptSeconds: leaseRowSeconds)
+    var provisional = renewal(of: CheckedStream(stream: stream, isPlanLarger: false), beganAt: began / 1000)
+    provisional.isProvisional = true
+    return provisional
+  }
+
+  /// A stream that may go on by what one replica knows.
+  /// - Throws: if its title is known to be taken down, or its plan to be gone or smaller.
+  func lastKnown(_ id: UUID, of userID: UUID) async throws -> PlayingStream? {
+    let all = try await store.lastKnown(userID).streams
+    guard !isTooOld(id), let stream = all.first(where: { $0.id == id }) else { return nil }
+    // A paused stream stays in the account after a later one has taken its slot.
+    let later = all.count { $0.heldUntilMilliseconds > stream.heldUntilMilliseconds }
+    if stream.budget != nil, later >= (stream.plan?.limits.maxStreams ?? 1) { return nil }
+    try await takeDowns.checkLastKnown(stream.videoID)
+    let cell = seller == nil ? nil : try await PlanCell(userID, session, reading: .lastKnown, seller: seller)
+    guard try await stream.compared(with: cell) != .smaller else { throw StreamRefusal.planChanged }
+    return stream
+  }
+
+  private func renewAtQuorum(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
     let beganAt = clock.wallSeconds
     let watch = try await watched.watch(of: id, userID: account.userID, lease: lease)
     let checked: CheckedStream
@@ -194,7 +237,7 @@ public final class Streams: StreamSlots {
   }
 
   private func planCell(of userID: UUID) async throws -> PlanCell {
-    try await PlanCell(userID, session, isSerial: false, seller: seller)
+    try await PlanCell(userID, session, reading: .committed, seller: seller)
   }
 
   private func extend(

@@ -75,6 +75,15 @@ public final class TakeDowns {
     }
   }
 
+  /// The same by what this node and one replica know.
+  public func checkLastKnown(_ videoID: String) async throws {
+    for case let id? in [videoID, shelf.series(of: videoID)] {
+      let rights = LicenceTable.rights(of: id)
+      let stored = try rights.decode(await session.atOneReplica(rights.statement))
+      if shelf.isTakenDown(id) || stored.takeDown != nil { throw LicenceRefusal.takenDown }
+    }
+  }
+
   /// Early enough for the other requests to go on with the last reading.
   private func readVersion(at now: Instant) async throws(QueryFailure) {
     let began = now - Self.maxSharedAge

@@ -42,6 +42,10 @@ public struct Entitlement: Equatable, Sendable {
 
 /// What `marquee.users` says about an account's plan.
 public struct PlanCell {
+  public enum Reading {
+    case serial, committed, lastKnown
+  }
+
   private let userID: UUID
   private let tier: Plan
   private let stamp: Int64?
@@ -50,11 +54,16 @@ public struct PlanCell {
 
   /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
   /// - Throws: 402 then; what the store throws.
-  public init(_ userID: UUID, _ session: StrongSession, isSerial: Bool, seller: (any PlanSeller)?) async throws {
+  public init(_ userID: UUID, _ session: StrongSession, reading: Reading, seller: (any PlanSeller)?) async throws {
     let isStamped = seller?.supportsOwnPlans == true
     let read = isStamped ? UserTable.stampedTerms(of: userID) : UserTable.terms(of: userID)
     let session = session.acting(for: .user(userID))
-    let user = isSerial ? try await session.read(read) : try await session.readCommitted(read)
+    let user =
+      switch reading {
+      case .serial: try await session.read(read)
+      case .committed: try await session.readCommitted(read)
+      case .lastKnown: try read.decode(await session.atOneReplica(read.statement))
+      }
     let stored = try user?.subscription
     if let seller, user != nil, stored == nil { throw seller.noPlan }
     self.userID = userID
@@ -79,7 +88,7 @@ public struct Payer {
 
   /// - Throws: as `PlanCell`.
   public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
-    let cell = try await PlanCell(userID, session, isSerial: true, seller: seller)
+    let cell = try await PlanCell(userID, session, reading: .serial, seller: seller)
     entitlement = try await cell.entitlement(known: nil)
     country = cell.country
   }

@@ -35,13 +35,17 @@ public struct Bearer: Equatable, Sendable {
   public let sessionID: UUID?
   /// Nil for whom is no user.
   let account: Account?
+  /// 0 for a limited token. Its issuer may have missed a sign-out, so it proves nothing about its time.
   let issuedAt: Int64
+  /// It was issued without a quorum, for browsing and for streams that are running.
+  let isLimited: Bool
 
   fileprivate var staffName: String { String(subject.trimmingPrefix(Self.staffPrefix)) }
 
   init(_ claims: BearerClaims) {
     (subject, sessionID) = (claims.subject, claims.sessionID)
-    issuedAt = claims.issuedAt
+    isLimited = claims.scopes.contains(OutageGrace.tokenScope)
+    issuedAt = isLimited ? 0 : claims.issuedAt
     account = UUID(subject).map { Account(userID: $0, sessionID: claims.sessionID, lockID: claims.lockID) }
   }
 }
@@ -120,7 +124,12 @@ public final class Authorization {
     guard let userID = bearer.account?.userID else {
       return try await checkStaff(bearer, version: sessionID, for: route)
     }
-    if route.access == .account {
+    if bearer.isLimited, route.access == .account || route.grantsTitle {
+      // While the outage lasts this fails with 503. Afterwards, the 401 makes the client refresh.
+      if try await isSignedIn(userID, sessionID) {
+        throw Self.unauthorized("This token was issued during an outage. Refresh it.", error: "invalid_token")
+      }
+    } else if route.access == .account {
       if try await isSignedIn(userID, sessionID) { return }
     } else {
       let token = SessionToken(userID: userID, sessionID: sessionID, issuedAt: bearer.issuedAt)

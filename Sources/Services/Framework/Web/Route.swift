@@ -186,6 +186,14 @@ public final class Route {
     method == .delete || (method != .get && importance != .playback && lookup != .remembered)
   }
 
+  /// Marks a route that begins a stream, or begins or renews a download.
+  public func grantingTitle() -> Route {
+    grantsTitle = true
+    return self
+  }
+
+  private(set) var grantsTitle = false
+
   /// Whether it answers with a file.
   var isBinary: Bool { if case .binary = result { true } else { false } }
 

@@ -60,6 +60,8 @@ public protocol ServiceHost: AnyObject {
   var featureLevel: FeatureLevel { get }
   /// Whether this node is the whole cluster.
   var isAlone: Bool { get }
+  /// For how long some strong data has lacked a quorum of live replicas. Nil while none does, or it is external.
+  var outageAge: Duration? { get }
   /// False while the node starts, joins or leaves.
   var isServing: Bool { get }
   /// Whether rows of format 1 are still being converted.

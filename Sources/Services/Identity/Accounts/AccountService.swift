@@ -27,14 +27,14 @@ public final class AccountService: Service {
   /// - Parameter services: all services of the node, for export and erasure.
   public init(
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
-    world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
+    grace: OutageGrace, world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
     isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?,
     logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
     featureLevel: @escaping () -> FeatureLevel
   ) {
     let clock = world.clock
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
-    let sessions = Sessions(store: store, tokens: bearerTokens.map(SessionTokens.init), clock: clock)
+    let sessions = Sessions(store: store, tokens: bearerTokens.map(SessionTokens.init), grace: grace, clock: clock)
     let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(

@@ -20,11 +20,11 @@ struct SessionTokens {
   init(_ bearerTokens: BearerTokens) { self.bearerTokens = bearerTokens }
 
   /// - Parameter lockID: of the profile that is open.
-  func access(_ userID: UUID, _ sessionID: UUID?, lockID: UUID?, nowSeconds: Int64) -> String {
+  func access(_ userID: UUID, _ sessionID: UUID?, lockID: UUID?, nowSeconds: Int64, scopes: [String] = []) -> String {
     bearerTokens.mint(
       BearerClaims(
         subject: "\(userID)", audience: BearerTokens.apiAudience, issuedAt: nowSeconds,
-        expiresAt: nowSeconds + Self.accessSeconds, sessionID: sessionID, lockID: lockID))
+        expiresAt: nowSeconds + Self.accessSeconds, scopes: scopes, sessionID: sessionID, lockID: lockID))
   }
 
   func refresh(_ session: Refresh, nowSeconds: Int64) -> String {

@@ -15,6 +15,7 @@ struct Sessions {
 
   let store: AccountStore
   let tokens: SessionTokens?
+  let grace: OutageGrace
   let clock: any Clock
 
   /// - Parameters:
@@ -75,6 +76,20 @@ struct Sessions {
   func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
     guard let shown = tokens.read(token, nowSeconds: clock.wallSeconds) else { throw AccountFailure.signedOut }
+    return try await grace.run {
+      signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
+    } orElse: {
+      // The refresh token stays as it is, because its turn cannot be stored.
+      let known = try await store.lastKnown(shown.userID).signIns
+      guard let signIn = known.first(where: { $0.id == shown.sessionID && $0.turn <= shown.turn }) else { return nil }
+      let limited = tokens.access(
+        shown.userID, signIn.id, lockID: signIn.lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
+      let access = SessionAccess(userID: shown.userID, sessionID: signIn.id, access: AccessToken(token: limited))
+      return SignedIn(session: access, refreshToken: token)
+    }
+  }
+
+  private func use(_ shown: SessionTokens.Refresh, isRotated: Bool) async throws -> SignIn {
     let now = clock.wallMilliseconds
     let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
       guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
@@ -89,7 +104,7 @@ struct Sessions {
       return (signIn, [AccountStore.put(signIn, of: shown.userID)])
     }
     guard let signIn else { throw AccountFailure.signedOut }
-    return signedIn(tokens, signIn, shown.userID)
+    return signIn
   }
 
   /// Records which locked profile, if any, is unlocked on the calling device.

@@ -81,7 +81,7 @@ extension PlaybackService {
         result: .response(DownloadAnswer.self)
       ) { request in
         WebResponse(try await self.download(ManifestRequest(request: request.json), request))
-      },
+      }.grantingTitle(),
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
@@ -94,7 +94,7 @@ extension PlaybackService {
           throw Problem.badRequest("download_id is not a UUID.")
         }
         return WebResponse(try await self.renewDownload(id, request))
-      },
+      }.grantingTitle(),
     ]
   }
 }

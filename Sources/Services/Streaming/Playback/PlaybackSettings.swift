@@ -1,9 +1,10 @@
-// Playback's key of the configuration.
+// Playback's keys of the configuration.
 
 import Web
 
 public struct PlaybackSettings: SettingsGroup {
   public var mediaPassSeconds = 600
+  public var outageGraceSeconds = 14_400
 
   public init() {}
 
@@ -11,7 +12,10 @@ public struct PlaybackSettings: SettingsGroup {
     [
       SettingKey(
         section: "limits", name: "media_pass_s", kind: .integer(\.mediaPassSeconds, 5...86_400),
-        comment: "How many seconds media URLs stay valid after a stream's last renewal.")
+        comment: "How many seconds media URLs stay valid after a stream's last renewal."),
+      SettingKey(
+        section: "limits", name: "outage_grace_s", kind: .integer(\.outageGraceSeconds, 0...86_400),
+        comment: "How many seconds running streams and signed-in devices go on without a quorum. 0 turns that off."),
     ]
   }
 }

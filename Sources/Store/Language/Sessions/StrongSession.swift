@@ -55,7 +55,13 @@ public final class StrongSession {
     }
   }
 
-  /// The same, but nil while an upgrade has not added the table.
+  /// What one replica has, however stale. Only for the grace period of an outage.
+  public func atOneReplica(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows {
+    RequestContext.current?.served(at: .one(asOfSeconds: nil))
+    return try await session.execute(statement.text, statement.values, consistency: .one)
+  }
+
+  /// The same as `readCommitted`, but nil while an upgrade has not added the table.
   public func readCommittedIfCreated(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows? {
     do throws(QueryFailure) { return try await readCommitted(statement) } catch {
       guard error.saysSchemaIsMissing else { throw error }

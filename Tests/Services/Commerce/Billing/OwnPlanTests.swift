@@ -161,7 +161,7 @@ extension BillingBed {
     func look(_ known: Entitlement?) throws -> Entitlement {
       bed.runner.reset()
       return try bed.loop.run {
-        try await PlanCell(BillingBed.id(1), bed.service.store.strong, isSerial: false, seller: bed.service)
+        try await PlanCell(BillingBed.id(1), bed.service.store.strong, reading: .committed, seller: bed.service)
           .entitlement(known: known.flatMap { Entitlement(stored: $0.stored) })
       }
     }

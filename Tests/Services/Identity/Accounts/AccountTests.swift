@@ -48,6 +48,7 @@ final class AccountBed {
   let bed: TestBed
   let site: Site
   let others = OtherServices()
+  let outage: OutageRunner
   let streams: Streams
   let downloads: Downloads
   let service: AccountService
@@ -63,7 +64,9 @@ final class AccountBed {
     for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}") {
       #expect(bed.error(statement) == "", "\(statement)")
     }
-    let runner = EngineRunner(engine: bed.engine)
+    let runner = OutageRunner(EngineRunner(engine: bed.engine))
+    outage = runner
+    let grace = OutageGrace(seconds: 3_600) { runner.age }
     let session = Session(runner: runner, principal: .service("accounts"))
     let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
     let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, world: loop.world)
@@ -74,7 +77,7 @@ final class AccountBed {
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
       watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
       takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
-      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
+      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace, clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
@@ -84,7 +87,8 @@ final class AccountBed {
     let others = others
     service = AccountService(
       strong: strong, available: available, store: store,
-      streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
+      streams: streams, downloads: downloads, grace: grace, world: loop.world,
+      bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
       brand: brand, post: post, isEmailPaused: { [letterbox] in letterbox.isPaused },
       seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
