@@ -66,6 +66,7 @@ final class StreamWorkload: Workload {
         return
       }
       lease = renewed.json["lease"]
+      guard renewed.holdsSlot else { continue }
       history.granted(client.number, renewed.span)
       sureUntil = renewed.span.began + Self.leaseNanoseconds
     }
@@ -75,7 +76,7 @@ final class StreamWorkload: Workload {
     let end = await client.ask(.delete, path, as: "\(Self.account.user)", node: client.anyNode)
     guard end?.isSuccess == true, lease != nil else { return }
     try? await runner.world.spawner.sleep(.seconds(1))
-    if await heartbeat(of: stream, lease: lease, at: usualNode, client)?.isSuccess == true {
+    if await heartbeat(of: stream, lease: lease, at: usualNode, client)?.holdsSlot == true {
       runner.fail("stream \(stream) was renewed more than a second after it had ended")
     }
   }
@@ -98,4 +99,9 @@ final class StreamWorkload: Workload {
     let answer = await client.manifest(Self.video, Self.account, device: "the last", isDemanded: true)
     if let answer, !answer.isSuccess { runner.fail("nobody plays, and nobody may: \(answer.json.text)") }
   }
+}
+
+extension ServiceAnswer {
+  /// A node without a quorum lets a stream play on, and says that it could not extend the slot.
+  fileprivate var holdsSlot: Bool { isSuccess && json["is_provisional"] == nil }
 }
