@@ -57,6 +57,13 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.member }} is more than half a second off."
           runbook: runbook.md#clock-skew
+      - alert: MarqueeNodeUnwell
+        expr: max by (job, cause) (marquee_unwell_nodes) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "A node is unwell: {{ $labels.cause }}. marquee status names it."
+          runbook: outages.md#a-node-is-unwell
       - alert: MarqueeMediaLost
         expr: marquee_media_unmended_titles > 0
         for: 5m
@@ -185,7 +192,7 @@ groups:
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "Billing and email are still paused after a restore."
+          summary: "Billing is still paused after a restore or a long stop."
           runbook: billing.md#after-a-restore
       - alert: MarqueeBillingLate
         expr: marquee_billing_late_seconds > 900
