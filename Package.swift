@@ -475,6 +475,7 @@ let libraries: [Target] = [
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb10TableCache11NewIteratorERKNS_11ReadOptionsEmmPPNS_5TableE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb7Version11UpdateStatsERKNS0_8GetStatsE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb5Block11NewIteratorEPKNS_10ComparatorE"]),
+      .unsafeFlags(["-Xlinker", "--wrap=_ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE"]),
     ]),
   .target(
     name: "CCrash", path: "Sources/Libraries/System/CCrash",

@@ -5,6 +5,8 @@
 //   driver FOLDER SEED     then runs the workload in an empty folder
 
 #include <errno.h>
+#include <signal.h>
+#include <sys/resource.h>
 #include <sys/uio.h>
 
 #include <set>
@@ -69,6 +71,40 @@ void VerifyCheckpoint(const std::string& path, const Model& expected) {
     copy.RequireContents();
   }
   REQUIRE(mq_folder_remove(path.c_str()) == 0);
+}
+
+/// Makes writes fail just as a memtable is flushed during a requested compaction (see ManualCompaction.h). That depends
+/// on timing, so it is repeated. The file size limit applies to the process, so no other database may be in use.
+void FailFlushesDuringCompactions(const std::string& folder, uint32_t seed) {
+  static std::atomic<int> failedWrites;
+  REQUIRE(signal(SIGXFSZ, [](int) { failedWrites.fetch_add(1, std::memory_order_relaxed); }) != SIG_ERR);
+  rlimit usual;
+  REQUIRE(getrlimit(RLIMIT_FSIZE, &usual) == 0);
+  const rlimit full{0, usual.rlim_max};
+  ModelledDatabase store(folder + "/full", seed);
+  store.RequireOk(mq_db_open(store.db));
+  int failedCompactions = 0;
+  for (int round = 0; round < 30; round += 1) {
+    for (int batch = 0; batch < 200; batch += 1) store.WriteBatch();
+    store.StartCompaction("", "\xff");
+    // The compaction itself starts with a flush. It is the next one that has to fail.
+    for (int flush = 0; flush < 2; flush += 1) {
+      for (uint64_t log = mq_db_newest_log(store.db); log == mq_db_newest_log(store.db);) store.WriteBatch();
+    }
+    failedWrites = 0;
+    REQUIRE(setrlimit(RLIMIT_FSIZE, &full) == 0);
+    // LevelDB retries the flush for every key that it compacts, which is slow, so the limit is lifted early.
+    WaitUntil([&] { return failedWrites >= 20 || !mq_db_is_compacting(store.db); });
+    REQUIRE(setrlimit(RLIMIT_FSIZE, &usual) == 0);
+    int32_t code = mq_db_finish_compacting(store.db);
+    REQUIRE(code == mq_ok || code == mq_io_error);
+    failedCompactions += code == mq_io_error;
+    store.RequireOk(mq_db_close(store.db));
+    if (round == 15) mq_db_use_own_thread(store.db, false);
+    store.RequireOk(mq_db_open(store.db));
+    store.RequireContents();
+  }
+  Report("requested compactions that failed", failedCompactions, 1);
 }
 
 class Workload {
@@ -258,5 +294,8 @@ class Workload {
 int main(int count, char** arguments) {
   if (const char* problem = mq_leveldb_self_check()) Fail(__FILE__, __LINE__, problem);
   fprintf(stderr, "  LevelDB %s passes the self-check\n", mq_leveldb_version());
-  if (count == 3) Workload(arguments[1], strtoul(arguments[2], nullptr, 10)).Run();
+  if (count != 3) return 0;
+  uint32_t seed = strtoul(arguments[2], nullptr, 10);
+  Workload(arguments[1], seed).Run();
+  FailFlushesDuringCompactions(arguments[1], seed);
 }

@@ -77,7 +77,8 @@ class Builder:
         flags = [f"-Wl,--wrap={symbol}" for symbol in [*self.wrapped, "preadv2"] if symbol != unwrapped]
         if unwrapped:
             # The wrapper still links but is never called, as if LevelDB had inlined the function.
-            flags.append(f"-Wl,--defsym=__real_{unwrapped}={unwrapped}")
+            # Any target will do, except one in a shared library, which crashes the gold linker.
+            flags.append(f"-Wl,--defsym=__real_{unwrapped}=main")
         if sanitizer == "address":
             # With this sanitizer, Abseil's B-tree reports the use of an invalidated iterator.
             flags.append("-labsl_raw_logging_internal")

@@ -12,6 +12,7 @@
 
 #include "BlockCache.h"
 #include "Inspection.h"
+#include "ManualCompaction.h"
 #include "Scrubber.h"
 #include "ShimEnv.h"
 #include "SimulatedDisk.h"
@@ -28,11 +29,6 @@ struct mq_disk {
 };
 
 namespace {
-
-class NoLogger final : public leveldb::Logger {
- public:
-  void Logv(const char*, std::va_list) override {}
-};
 
 thread_local uint64_t comparisons = 0;
 
@@ -68,7 +64,7 @@ struct mq_db {
   mq_options options;
   std::unique_ptr<marquee::ShimEnv> env;
   std::unique_ptr<leveldb::Cache> cache;
-  NoLogger logger;
+  marquee::ManualCompaction manualCompaction;
   CountingComparator comparator;
   std::unique_ptr<leveldb::DB> db;
   std::string message;
@@ -93,7 +89,7 @@ struct mq_db {
     made.env = env.get();
     made.comparator = &comparator;
     made.paranoid_checks = true;
-    made.info_log = &logger;
+    made.info_log = &manualCompaction;
     made.write_buffer_size = options.write_buffer_bytes;
     made.block_cache = cache.get();
     made.block_size = options.block_bytes;
@@ -376,8 +372,7 @@ void mq_db_compact(mq_db* handle, const uint8_t* from, size_t fromCount, const u
   handle->compacting = true;
   handle->compactor = std::thread([handle, first = ToSlice(from, fromCount).ToString(),
                                    last = ToSlice(to, toCount).ToString()] {
-    Slice begin(first), end(last);
-    handle->db->CompactRange(&begin, &end);
+    handle->manualCompaction.Run(handle->db.get(), first, last);
     handle->compacting = false;
   });
 }

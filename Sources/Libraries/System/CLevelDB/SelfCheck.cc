@@ -10,6 +10,7 @@
 
 #include "CLevelDB.h"
 #include "Formats.h"
+#include "ManualCompaction.h"
 #include "PrivateClasses.h"
 #include "leveldb/env.h"
 #include "leveldb/table.h"
@@ -22,6 +23,7 @@ using leveldb::Status;
 
 void ConstructLookupKey(void* at, const Slice& key, uint64_t sequence) asm("_ZN7leveldb9LookupKeyC1ERKNS_5SliceEm");
 void ConstructBlock(void* at, const void* contents) asm("_ZN7leveldb5BlockC1ERKNS_13BlockContentsE");
+decltype(WrappedWait) LinkedWait asm("_ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE");
 
 namespace {
 
@@ -164,9 +166,16 @@ const char* CheckDatabase() {
   return problem;
 }
 
+/// Checks only the linker's part, because the effect needs threads. Tools/check-shim tests the effect.
+const char* CheckWait() {
+  // Volatile, or the compiler would assume that the two addresses differ.
+  auto* volatile linked = &LinkedWait;
+  return linked == &WrappedWait ? nullptr : "the replacement of std::condition_variable::wait is not in effect";
+}
+
 const char* CheckAll() {
   [[maybe_unused]] uint64_t checksummed = mq_checksummed_bytes();
-  for (auto check : {CheckLookupKey, CheckBlock, CheckIndexIterator, CheckDatabase}) {
+  for (auto check : {CheckLookupKey, CheckBlock, CheckIndexIterator, CheckDatabase, CheckWait}) {
     if (const char* problem = check()) return problem;
   }
 #if defined(__x86_64__)

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "CLevelDB.h"
+#include "ManualCompaction.h"
 #include "ReadAhead.h"
 
 namespace marquee {
@@ -173,7 +174,9 @@ class BufferedFile final : public leveldb::WritableFile {
  private:
   Status WriteOut() {
     if (buffer_.empty()) return Status::OK();
-    int error = env_->killed() ? EIO : file_->Append(buffer_.data(), buffer_.size());
+    int error = env_->killed() ? EIO : env_->manifestError.load();
+    if (error == 0) error = file_->Append(buffer_.data(), buffer_.size());
+    if (error != 0 && ManifestNumber(path_) != 0) env_->manifestError = error;
     buffer_.clear();
     return error == 0 ? Status::OK() : env_->Fail("append " + path_, error);
   }
@@ -268,6 +271,7 @@ Status ShimEnv::NewRandomAccessFile(const std::string& path, leveldb::RandomAcce
 Status ShimEnv::NewWritableFile(const std::string& path, leveldb::WritableFile** result) {
   *result = nullptr;
   if (killed_) return Fail("create " + path, EIO);
+  if (manifestError != 0) return Fail("create " + path, manifestError);
   {
     // After it was opened again, LevelDB may reuse the number of a file that it had abandoned.
     std::lock_guard<std::mutex> guard(holdsMutex_);
@@ -423,6 +427,7 @@ void ShimEnv::Schedule(void (*function)(void*), void* argument) {
       }
       isCompacting = true;
       function(argument);
+      ManualCompaction::JobEnded();
     }).detach();
   } else {
     using Work = std::pair<void (*)(void*), void*>;
@@ -430,6 +435,7 @@ void ShimEnv::Schedule(void (*function)(void*), void* argument) {
       std::unique_ptr<Work> work(static_cast<Work*>(opaque));
       isCompacting = true;
       work->first(work->second);
+      ManualCompaction::JobEnded();
     };
     EnvWrapper::Schedule(run, new Work(function, argument));
   }
@@ -469,6 +475,7 @@ void ShimEnv::OpenBegan() {
   filters.Clear();
   std::lock_guard<std::mutex> guard(mutex_);
   appendError_ = 0;
+  manifestError = 0;
   logs_.clear();
   liveLogs_.clear();
   sawDiskFull = false;

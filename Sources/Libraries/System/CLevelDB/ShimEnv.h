@@ -110,6 +110,9 @@ class ShimEnv final : public leveldb::EnvWrapper {
   std::atomic<bool> sawLocked{false};
   std::atomic<bool> sawFailedRead{false};
   std::atomic<bool> syncFailed{false};
+  /// The errno of a failed append to the manifest. No table or manifest is written after it until the database is
+  /// reopened: a running compaction retries a failed flush, and would append behind the lost or torn record.
+  std::atomic<int> manifestError{0};
   std::atomic<bool> levelsStale{true};
   /// An upper bound of the memtable's bytes.
   std::atomic<uint64_t> memtableEstimate{0};
