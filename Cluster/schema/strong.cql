@@ -121,6 +121,10 @@ CREATE TABLE IF NOT EXISTS invoice_queue (slot BIGINT, series TEXT, user_id UUID
 -- How many shards billing_due has, in one row (scope is 'all'). Without the row it has 16. It must never fall.
 CREATE TABLE IF NOT EXISTS billing_shard_count (scope TEXT PRIMARY KEY, shards INT);
 
+-- One row (scope is 'all'): when billing last ran, to the hour, and when it last resumed after a long stop. Both are
+-- seconds since 1970.
+CREATE TABLE IF NOT EXISTS billing_clock (scope TEXT PRIMARY KEY, ran_second BIGINT, resumed_second BIGINT);
+
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));
 

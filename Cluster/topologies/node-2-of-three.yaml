@@ -244,6 +244,8 @@ limits:
   hints_mib: 256
   # How many seconds media URLs stay valid after a stream's last renewal.
   media_pass_s: 600
+  # How many seconds running streams and signed-in devices go on without a quorum. 0 turns that off.
+  outage_grace_s: 14400
   # The largest source file.
   upload_mib: 2097152
   # The total size of one uploader's source files that are waiting on this node.
