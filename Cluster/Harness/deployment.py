@@ -66,13 +66,15 @@ class Deployment:
         self.marquee("staff", "add", name, roles, typed=password)
         return self.marquee("staff", "sign-in", name, typed=password).strip()
 
-    def start(self, *nodes: str) -> None:
-        """Returns when each sees all running nodes up."""
+    def start(self, *nodes: str, group: int | None = None) -> None:
+        """Returns when each sees all running nodes up. A packet filter can tell the nodes by their `group`."""
         for node in nodes:
             options = ["--address", node] if len(self.machine(node)) > 1 else []
             with self.inside(), (self.directory / f"{node}.log").open("ab") as log:
                 command = [str(MARQUEE), "serve", "--config", str(self.folder(node) / "marquee.yaml"), *options]
-                self.processes[node] = subprocess.Popen(command, stdout=log, stderr=log, start_new_session=True)
+                self.processes[node] = subprocess.Popen(
+                    command, stdout=log, stderr=log, start_new_session=True, group=group
+                )
         for node in nodes:
             wait_until(lambda node=node: self.sees_all(node), 120, f"{node} sees all nodes up")
 

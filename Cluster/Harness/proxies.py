@@ -1,4 +1,4 @@
-"""Runs nginx or HAProxy in front of a deployment, from the files in Cluster/deploy with other names and paths."""
+"""Runs nginx, HAProxy or Caddy in front of a deployment, from Cluster/deploy with other names and paths."""
 
 import os
 import re
@@ -40,7 +40,7 @@ class Proxies:
         def servers(match: re.Match[str]) -> str:
             return "".join(re.sub(r"node1(\.example\.org)?", node, match[1]) for node in self.deployment.nodes)
 
-        text = re.sub(r"( +server node1.*\n)( +server node.*\n)+", servers, (DEPLOY / name).read_text())
+        text = re.sub(r"(.* node1\.example.*\n)(.* node\d\.example.*\n)+", servers, (DEPLOY / name).read_text())
         text = re.sub(r" :?443 ", f" {self.address}:{urlsplit(url).port or 443} ", text)
         text = text.replace("tv.example.org", urlsplit(self.site).hostname or "")
         text = text.replace("media.example.org", urlsplit(self.media).hostname or "")
@@ -49,7 +49,11 @@ class Proxies:
     def configuration(self, program: str) -> str:
         if program == "haproxy":
             text = re.sub(r" +(user|group) haproxy\n", "", self.adapted("haproxy.cfg", self.site))
-            return f"{text}    source {self.source}\n"
+            return re.sub(r"(?m)^backend .*\n", rf"\g<0>    source {self.source}\n", text)
+        if program == "caddy":
+            # Caddy 2.6 cannot choose its source address, so the nodes do not take it for a proxy.
+            options = ["admin off", "auto_https disable_redirects", "grace_period 1s", f"default_bind {self.address}"]
+            return "\n".join(["{", *options, "}", self.adapted("Caddyfile", self.site)])
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
         lines = ["user root;" if os.getuid() == 0 else "", "daemon off; pid nginx.pid; error_log stderr; events {}"]
         lines += ["http {", f"access_log access.log; proxy_bind {self.source};"]
@@ -59,17 +63,23 @@ class Proxies:
 
     @contextmanager
     def running(self, program: str, changes: dict[str, str] | None = None) -> Iterator[None]:
-        """`program` is nginx, which is also the cache, or haproxy. `changes` replace texts of its configuration."""
+        """`program` is nginx (also the cache), haproxy or caddy. `changes` replace texts of its configuration."""
         text = self.configuration(program)
         for old, new in (changes or {}).items():
             expect(old in text, f"{program}'s configuration lacks {old}")
             text = text.replace(old, new)
         file = self.folder / f"{program}.conf"
         file.write_text(text)
-        options = ["-f"] if program == "haproxy" else ["-e", "stderr", "-p", str(self.folder), "-c"]
+        options = {
+            "nginx": ["-e", "stderr", "-p", str(self.folder), "-c"],
+            "haproxy": ["-f"],
+            "caddy": ["run", "--adapter", "caddyfile", "--config"],
+        }
+        command = [*unpacked(program), *options[program], str(file)]
+        environment = os.environ | dict.fromkeys(("XDG_CONFIG_HOME", "XDG_DATA_HOME"), str(self.folder))
         log = self.folder / f"{program}.log"
         with self.deployment.inside(), log.open("ab") as output:
-            process = subprocess.Popen([*unpacked(program), *options, file], stdout=output, stderr=output)
+            process = subprocess.Popen(command, env=environment, stdout=output, stderr=output)
 
         def is_ready() -> bool:
             expect(process.poll() is None, f"{program} has stopped: {log.read_text()}")

@@ -15,7 +15,7 @@ FILES = {
     """,
     "web": """
         branding browser_support console desk devices downloads edge_failover edge_fleet edges engine_drivers
-        native_players pages players proxy proxy_pages site storefront television
+        native_players pages players proxy proxy_outages proxy_pages proxy_rules site storefront television
     """,
 }
 # It has all other files.

@@ -87,7 +87,7 @@ def test_any_node_takes_an_upload_and_serves_media(directory):
         assert "accepts only HTTPS" in bed.cluster.marquee("doctor")
 
 
-@pytest.mark.parametrize("program", ["nginx", "haproxy"])
+@pytest.mark.parametrize("program", ["nginx", "haproxy", pytest.param("caddy", marks=pytest.mark.slow)])
 def test_a_players_heartbeats_keep_to_one_node(directory, program):
     def nodes_reached(operation):
         return sum(map(bool, bed.metric_by_node(f"http_requests_total.*{operation}")))
