@@ -23,6 +23,9 @@ import Testing
     #expect(try read(Array(vitals.encoded.prefix(15))) == older)
     #expect(try read(vitals.encoded) == vitals)
     vitals.endpoints = Vitals.Endpoints(driverAddress: "10.0.0.1", mediaPort: 7001)
+    #expect(try read(vitals.encoded) == vitals)
+    vitals.lastCrashSeconds = 5
+    vitals.disk = .stalled
     #expect(try read(vitals.encoded + [1, 2, 3]) == vitals)
     #expect(codingProblem(of: vitals, isSelfContained: false) == nil)
   }
