@@ -37,9 +37,10 @@ import Web
     let nodes = try startNodes()
     #expect(nodes.flatMap(owned).sorted() == Array(0..<max(16, nodeCount)))
     let reads = try nodes.map { node in
+      _ = try bed.loop.run { try await node.store.restores.state() }
       bed.runner.reset()
       try bed.loop.run { try await node.runSchedule() }
-      return bed.runner.statements.count { !$0.contains("billing_restores") }
+      return bed.runner.statements.count
     }
     #expect(reads.max() == maxReads && !reads.contains(0))
   }
