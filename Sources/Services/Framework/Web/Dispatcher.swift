@@ -69,7 +69,7 @@ public struct DispatcherOptions {
   /// Why no request is served now, if that is so.
   public var refusal: (() -> Problem?)?
   /// The node's own refusal. It comes before a token or a pass is checked.
-  public var gate: ((RequestHead, Route) -> Problem?)?
+  public var gate: ((RequestHead, Route) -> WebResponse?)?
   /// May delay a request.
   public var hold: ((Route) async throws -> Void)?
   /// The status with which requests are shed.
@@ -140,8 +140,8 @@ public final class Dispatcher {
       problem.allow = Self.list(methods)
       return .answer(refused(problem, head))
     case .route(let route, let parameters):
-      if let problem = options.gate?(head, route) {
-        return .answer(counted(route.operation, completed(problem.response), requestID(head)))
+      if let refusal = options.gate?(head, route) {
+        return .answer(counted(route.operation, completed(refusal), requestID(head)))
       }
       let load = Load(requestsInFlight: counters.requestsInFlight, turn: clock.turnLately)
       guard load.admits(route.importance) else {
