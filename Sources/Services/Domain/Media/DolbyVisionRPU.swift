@@ -66,7 +66,13 @@ private struct Bits {
 
   mutating func read(_ count: Int) throws(DecodeError) -> Int {
     try skip(count)
-    return (position - count..<position).reduce(0) { $0 << 1 | Int(bytes[$1 / 8] >> (7 - $1 % 8) & 1) }
+    var value = 0
+    for index in position - count..<position {
+      let byte = Int(bytes[index / 8])
+      let shift = 7 - index % 8
+      value = value << 1 | (byte >> shift) & 1
+    }
+    return value
   }
 
   mutating func replaceLast(_ count: Int, with value: Int) {
