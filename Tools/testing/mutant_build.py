@@ -37,6 +37,7 @@ class Mutant(Edit):
     failure: str
     options: str = ""
     test: str = ""
+    module: str = ""
 
 
 TABLES = tomllib.loads(Path(__file__).with_name("mutants.toml").read_text())
@@ -90,7 +91,7 @@ def swift_build(product: Path, modules: str, *options: str) -> None:
 
 def build(mutants: list[Mutant]) -> None:
     update_copy()
-    if tested := sorted({module_of(mutant.file) for mutant in mutants if mutant.test}):
+    if tested := sorted({mutant.module or module_of(mutant.file) for mutant in mutants if mutant.test}):
         swift_build(UNIT_TESTS, ",".join(tested), "--build-tests")
     if not all(mutant.test for mutant in mutants):
         swift_build(SIMULATOR, "marquee", "--configuration", "release", "--product", "marquee")
