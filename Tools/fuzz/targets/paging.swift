@@ -4,14 +4,11 @@
 
 import Base
 import Data
+import Sessions
 
 /// Stand in for Query's own, which the paging state only names: without them that whole room would be built.
 struct PreparedStatement {
   var pagingID: UUID
-}
-
-enum QueryFailure: Error, Equatable {
-  case protocolViolation(String)
 }
 
 private let table = Table(
