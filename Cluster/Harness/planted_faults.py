@@ -6,8 +6,9 @@ import subprocess
 from pathlib import Path
 
 MACHINE_CODE = {
-    # ud2, which is Swift's trap; a store to address 0; a call to itself.
-    "x86_64": {"trap": "0f0b", "null": "31c08900", "overflow": "e8fbffffff"},
+    # ud2, which is Swift's trap; a store to address 0; a call to itself. Each is one instruction, so that the
+    # unwind table still holds where it faults.
+    "x86_64": {"trap": "0f0b", "null": "89042500000000", "overflow": "e8fbffffff"},
     "aarch64": {"trap": "200020d4", "null": "000080d2000000f9", "overflow": "fd7bbfa9ffffff97"},
 }
 

@@ -61,7 +61,8 @@ def node(directory):
     node = InstalledNode(directory)
     yield node
     node.process.kill()
-    node.process.communicate()
+    node.process.wait()
+    node.process.stderr.close()
 
 
 def test_the_installed_binary_names_the_faulting_function(node):
