@@ -79,23 +79,27 @@ struct Sessions {
     return try await grace.run {
       signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
     } orElse: {
-      // The refresh token stays as it is, because its turn cannot be stored.
-      let known = try await store.lastKnown(shown.userID).signIns
-      guard let signIn = known.first(where: { $0.id == shown.sessionID && $0.turn <= shown.turn }) else { return nil }
+      // No new turn can be stored, so the device keeps its refresh token, or gets the one whose response it lost.
+      guard let signIn = try await store.lastKnown(shown.userID).signIns.first(where: { $0.id == shown.sessionID }),
+        signIn.turn <= shown.turn || isRetry(shown, of: signIn)
+      else { return nil }
+      let refresh = signIn.turn <= shown.turn ? token : signedIn(tokens, signIn, shown.userID).refreshToken
       let limited = tokens.access(
         shown.userID, signIn.id, lockID: signIn.lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
       let access = SessionAccess(userID: shown.userID, sessionID: signIn.id, access: AccessToken(token: limited))
-      return SignedIn(session: access, refreshToken: token)
+      return SignedIn(session: access, refreshToken: refresh)
     }
+  }
+
+  private func isRetry(_ shown: SessionTokens.Refresh, of signIn: SignIn) -> Bool {
+    shown.turn == signIn.turn - 1 && clock.wallMilliseconds < signIn.usedMilliseconds + Self.refreshAgainMilliseconds
   }
 
   private func use(_ shown: SessionTokens.Refresh, isRotated: Bool) async throws -> SignIn {
     let now = clock.wallMilliseconds
     let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
       guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
-      if shown.turn == signIn.turn - 1, now < signIn.usedMilliseconds + Self.refreshAgainMilliseconds {
-        return (signIn, [])
-      }
+      if isRetry(shown, of: signIn) { return (signIn, []) }
       guard shown.turn == signIn.turn else {
         return (nil, AccountStore.remove(signIn, record, of: shown.userID))
       }

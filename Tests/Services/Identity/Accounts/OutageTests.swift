@@ -82,6 +82,7 @@ final class OutageRunner: StatementRunner {
   @Test func whatHasEndedStaysEnded() throws {
     #expect(try bed.ask(.delete, "/api/v1/streams/\(stream)", as: phone).status == 204)
     #expect(try bed.refresh(phone).status == 200)
+    bed.pass(.seconds(61))
     bed.outage.age = .zero
     #expect(try renew(as: television).status == 503)
     #expect(try bed.refresh(phone).status == 503, "that token was used")
@@ -89,6 +90,15 @@ final class OutageRunner: StatementRunner {
     #expect(try bed.ask(.delete, "/api/v1/sessions", as: phone).status == 204)
     bed.outage.age = .zero
     #expect(try bed.refresh(television).status == 503)
+  }
+
+  @Test func aResponseThatWasLostAsTheOutageBeganSignsNobodyOut() throws {
+    #expect(try bed.refresh(phone).status == 200)
+    bed.outage.age = .zero
+    let retried = try bed.refresh(phone)
+    bed.pass(.seconds(1_000))
+    bed.outage.age = nil
+    #expect(try bed.refresh(retried).status == 200)
   }
 
   @Test func aKnownTakeDownHolds() throws {
