@@ -148,6 +148,8 @@ extension BillingService {
   }
 
   private func cancel(_ record: inout BillingRecord, when: Cancellation.Time) async throws {
+    // The credit for unused days depends on the date, which is in doubt.
+    if when == .now, record.restore.hasTimeGap { try record.restore.requireRunning() }
     let isPaused = record.restore.awaitsComparison
     try await act(on: &record, isSettledFirst: when == .never) {
       try when == .now ? $0.endNow() : $0.setEnding(when != .never, pauseMonths: 0)

@@ -294,6 +294,13 @@ extension Books {
       tell("card.expiring", "The card expires at the end of \(card.month)/\(card.year).")
     }
     guard subscription.nextDay <= today, !awaitsSavedCard else { return }
+    if subscription.state == .pastDue, !subscription.isEnding, let resumedDay,
+      max(subscription.until, subscription.nextDay) < resumedDay
+    {
+      // The unpaid period has passed during a stop.
+      waiveUnpaid()
+      return renew(subscription)
+    }
     if subscription.state == .pastDue { return collect(returnURL: nil) }
     if subscription.isEnding { return end("It was cancelled.") }
     if subscription.isUnpaid { return end("It was not paid.") }
@@ -312,10 +319,7 @@ extension Books {
     var next = before
     // Nobody pays for the days of an outage on which he could not watch.
     if before.state == .paused, next.nextDay < dueDay { next.move(to: today) }
-    if let seconds = resumedSeconds {
-      let resumed = Day(atMilliseconds: max(0, min(seconds, nowMilliseconds / 1000)) * 1000, in: market?.zone)
-      if next.nextDay < resumed { next.move(to: resumed) }
-    }
+    if let resumedDay, next.nextDay < resumedDay { next.move(to: resumedDay) }
     guard let listing = listing(of: (next.nextTerms ?? next.terms).id, on: next.nextDay) else { return nil }
     next.nextTerms = nil
     next.promotion = before.nextPromotion

@@ -39,6 +39,10 @@ public struct Books {
 
   public var today: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds, in: market?.zone) }
 
+  var resumedDay: Day? {
+    resumedSeconds.map { Day(atMilliseconds: max(0, min($0, nowMilliseconds / 1000)) * 1000, in: market?.zone) }
+  }
+
   /// The last day whose things are due.
   var dueDay: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds - delayMilliseconds, in: market?.zone) }
 

@@ -46,9 +46,24 @@ import Web
   func correctingTheClocksEndsThePause(days: Int64) throws {
     try run(afterDays: days)
     #expect(bed.service.pauseFindings.count == 1)
+    #expect(try bed.ask(.put, "/subscription/ending", #"{"when":"now"}"#).problem == "billing-paused")
     try run(afterDays: -days)
     #expect(bed.service.pauseFindings.isEmpty)
     #expect(try bed.books().documents.count == 1)
+  }
+
+  @Test func anUnpaidMonthThatPassedDuringTheStopIsWaived() throws {
+    try bed.give("declined")
+    for _ in 0..<30 { try run(afterDays: 1) }
+    try #require(try bed.books().standing.subscription?.state == .pastDue)
+    try run(afterDays: 90)
+    try bed.resume()
+    try run()
+    try bed.give("good")
+    try run(afterDays: 1)
+    try run(afterDays: 1)
+    #expect(try bed.books().payments.count { $0.state == .succeeded } == 2)
+    #expect(try bed.audit().problems.isEmpty)
   }
 
   @Test func daysThatPassOneByOneAreNoStop() throws {
