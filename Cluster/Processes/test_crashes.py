@@ -112,7 +112,8 @@ def test_the_next_start_and_a_bug_report_tell_of_a_crash(directory):
         account = {"email": EMAIL, "password": SECRET}
         assert request("POST", f"http://{address(2)}:8080/api/v1/accounts", account)[0] == 201
         with (folder / "node.log").open("a") as log:
-            log.write(f'Fatal error: {EMAIL}\ntime=1 level=error event="planted" why="{EMAIL}" key={SECRET}\n')
+            log.write(f"Fatal error: {EMAIL}\n")
+            log.write(f'time=2027-01-02T10:00:00.000Z level=error event="planted" why="{EMAIL}" key={SECRET}\n')
         assert cluster.metrics(2)["marquee_last_crash_timestamp_seconds"] == 0
         assert "crashed" not in cluster.marquee("status", "--node", address(1))
 
@@ -130,6 +131,13 @@ def test_the_next_start_and_a_bug_report_tell_of_a_crash(directory):
         document = json.loads(cluster.marquee("bug-report", "--config", folder / "marquee.yaml", "--json"))
         while_up = "\n".join(line for section in document["sections"] for line in section["lines"])
         assert warning in while_up and "marquee_build_info" in while_up
+
+    (folder / "data/crash-5.log").touch()
+    os.mkfifo(folder / "data/crash-6.log")
+    assert "crash-5.log is empty" in cluster.marquee("bug-report", "--config", folder / "marquee.yaml")
+    (folder / "marquee.yaml").write_text(f"unknown: {SECRET}\n")
+    broken = cluster.marquee("bug-report", "--config", folder / "marquee.yaml", "--log", folder / "node.log")
+    assert "SIGILL" in broken and SECRET not in broken
 
     secrets = [(cluster.directory / name).read_text().strip() for name in ("token-secret", "cluster-secret")]
     for report in (while_down, while_up):

@@ -2,6 +2,7 @@
 
 import Base
 import CCrash
+import Glibc
 
 public struct CrashReports {
   /// The event of a report's first line, and that of the others.
@@ -28,12 +29,13 @@ public struct CrashReports {
   public var paths: [String] { times.map { "\(folder)/\(Self.name(at: $0))" } }
 
   /// Since 1970; 0 if there is no report. It comes from the file's name, because a full disk leaves the file empty.
-  public var lastSeconds: Int64 { Int64(times.last ?? 0) }
+  /// - Parameter now: a later report was dated by a wrong clock, and must not hide the others.
+  public func lastSeconds(upTo now: Int64) -> Int64 { Int64(times.last { $0 <= now } ?? 0) }
 
   private var times: [UInt32] {
     Files.names(in: folder).compactMap { name in
       UInt32(name.dropFirst(Self.prefix.count).dropLast(Self.suffix.count)).flatMap {
-        Self.name(at: $0) == name ? $0 : nil
+        Self.name(at: $0) == name && Files.type(of: "\(folder)/\(name)") == S_IFREG ? $0 : nil
       }
     }.sorted()
   }

@@ -13,7 +13,7 @@ public struct ProcessReader {
   /// - Parameter folder: has the reports of earlier crashes.
   public init(clock: any Clock, folder: String) {
     startMicroseconds = clock.wallMicroseconds
-    lastCrashSeconds = CrashReports(in: folder).lastSeconds
+    lastCrashSeconds = CrashReports(in: folder).lastSeconds(upTo: clock.wallSeconds)
   }
 
   /// Nil where there is no /proc.

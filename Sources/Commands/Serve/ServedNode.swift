@@ -89,6 +89,8 @@ public struct ServedNode {
   /// Why it stopped: the last error that it logged since it served; nil where it logged none.
   public var reason: String? {
     for line in lastLog.reversed() {
+      // A configuration that cannot be read is reported before there is a logger.
+      if line.hasPrefix("marquee: \(command): ") { return String(line.dropFirst("marquee: \(command): ".count)) }
       let facts = LogLine.facts(of: line)
       if facts["event"] == "serving" || facts["event"] == "stopped" { return nil }
       guard facts["level"] == "error", let event = facts["event"], event != CrashReports.stackEvent else { continue }

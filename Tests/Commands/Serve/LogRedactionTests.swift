@@ -21,8 +21,19 @@ import Testing
     #expect(LogRedaction.redacted([line[...]]) == [LogLine.text(kept + [("why", "[omitted] No space left on device")])])
   }
 
+  @Test func aLineThatWasCutShortDoesNotCarryTheNext() {
+    let start = LogLine.text(head.dropLast() + [("event", "stack")])
+    let joined = "\(start) function=\"Foo\(start) account=ada@example.org why=\"a b\""
+    #expect(!LogRedaction.redacted([joined[...]]).joined().contains("ada"))
+  }
+
+  @Test func dockersLinesAreUnwrapped() {
+    let line = LogLine.json([("log", LogLine.text(head) + "\n"), ("stream", "stderr")])
+    #expect(LogRedaction.redacted([line[...]]) == [LogLine.text(head)])
+  }
+
   @Test func otherLinesAreOnlyCounted() {
-    let lines: [Substring] = ["Fatal error: Duplicate key 'ada'", "time=1 event=\"mail to ada@example.org\""]
+    let lines: [Substring] = ["Fatal error: Duplicate key 'ada'", "time=1 event=\"Ada Lovelace\""]
     #expect(LogRedaction.redacted(lines) == ["(lines of another form, omitted: 2)"])
   }
 }

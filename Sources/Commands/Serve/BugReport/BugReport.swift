@@ -42,13 +42,22 @@ struct BugReport {
     path = Files.absolute(arguments.text("--config") ?? Self.packagedConfiguration)
     givenLog = try arguments.text("--log").map(LogSource.lines(ofFile:))
     let isEdge = ConfigurationCheck.isOfEdge(path)
-    let file: ConfigurationFile
+    var file: ConfigurationFile?
     do { file = try ConfigurationReader.read(file: path, as: isEdge ? .edge : .node) } catch let failure as FileFailure
     {
       throw CommandFailure("\(failure). Name the configuration with --config, as a user who may read it")
+    } catch {
+      Console.complain("bug-report: only the release, the machine and the log are included: \(error)")
     }
     add("Release") { Release.lines }
     add("Machine") { Self.machineLines }
+    guard let file else {
+      add("Changed settings") { ["The configuration is not valid."] }
+      add("Log") { [givenLog] in
+        LogRedaction.redacted(givenLog ?? LogSource.lines(ofUnit: isEdge ? "marquee-edge" : "marquee"))
+      }
+      return
+    }
     add("Changed settings") { file.shareableSettings(as: isEdge ? .edge : .node) }
     if isEdge {
       addEdge(file)
@@ -118,7 +127,11 @@ struct BugReport {
       guard Files.isFolder(folder) else {
         throw CommandFailure("\(folder) does not exist, or this user may not read it")
       }
-      return try CrashReports(in: folder).paths.flatMap { LogRedaction.redacted(try LogSource.lines(ofFile: $0)) }
+      return CrashReports(in: folder).paths.flatMap { path -> [String] in
+        let lines = (try? LogSource.lines(ofFile: path)) ?? []
+        return lines.isEmpty
+          ? ["\(path.dropFirst(folder.count + 1)) is empty or unreadable"] : LogRedaction.redacted(lines)
+      }
     }
     guard givenLog == nil else { return }
     let log = [folder, Files.folder(of: path)].map { "\($0)/\(logName)" }.first(where: Files.exists)

@@ -7,6 +7,7 @@ import World
 
 enum LogRedaction {
   private static let omitted = "[omitted]"
+  private static let lineStarts = ["time=", "{\"time\":"]
   private static let leadingKeys = ["time", "level", "event"]
   private static let numberKeys: Set<String> = [
     "ahead_ms", "allowed", "attempt", "by_ms", "bytes", "bytes_cut", "bytes_on_disk", "count", "days_left", "epoch",
@@ -23,10 +24,15 @@ enum LogRedaction {
   }
 
   private static func redacted(line: Substring) -> String? {
+    // Docker's log files.
+    let wrapped = line.hasPrefix("{\"log\":") ? LogLine.facts(of: line)["log"] : nil
+    let line = wrapped?.prefix { !$0.isNewline } ?? line
     // A syslog or a container runtime puts its own words first.
-    let starts = ["time=", "{\"time\":"].compactMap { line.firstRange(of: $0)?.lowerBound }
+    let starts = lineStarts.compactMap { line.firstRange(of: $0)?.lowerBound }
     let facts = starts.min().map { LogLine.facts(of: line[$0...]) } ?? [:]
-    guard let event = facts["event"], isProse(event) else { return nil }
+    guard let event = facts["event"], leadingKeys.allSatisfy({ isHarmless(facts[$0] ?? "", of: $0, in: event) }) else {
+      return nil
+    }
     let keys = leadingKeys + facts.keys.filter { !leadingKeys.contains($0) && isProse($0) }.sorted()
     return LogLine.text(
       keys.compactMap { key in
@@ -35,10 +41,12 @@ enum LogRedaction {
   }
 
   private static func isHarmless(_ value: String, of key: String, in event: String) -> Bool {
-    switch key {
-    case "time": value.count <= 24 && value.allSatisfy("0123456789-:.TZ".contains)
+    // A full disk can cut a line short, and the next one then continues its value.
+    guard !value.contains("time=") else { return false }
+    return switch key {
+    case "time": value.count == 24 && value.allSatisfy("0123456789-:.TZ".contains)
     case "level": ["debug", "info", "warning", "error"].contains(value)
-    case "event": true
+    case "event": isProse(value)
     case "node": InternetAddress.bytes(value) != nil
     case "host": UUID(value) != nil
     case "signal", "version", "commit": event == CrashReports.crashEvent

@@ -155,6 +155,8 @@ static void attempt(void (*step)(void)) {
 static void handle(int number, siginfo_t* info, void* context) {
   pid_t reporter = __sync_val_compare_and_swap(&reporting_thread, 0, gettid());
   if (reporter != 0) {
+    // Another process has sent this one, so nothing has faulted.
+    if (info->si_code <= 0 && info->si_pid != getpid()) return;
     if (reporter == gettid()) siglongjmp(after_step, 1);
     while (true) pause();
   }
