@@ -9,6 +9,7 @@ from pathlib import Path
 import steady_inserts
 import pytest
 from cluster import MARQUEE, ROOT, address, cqlsh, expect, wait_until
+from harness import running_cluster
 
 ROWS = 2_000
 
@@ -220,3 +221,11 @@ def test_sighup_reloads_every_node_and_full_logs_are_rotated(directory):
         assert [file.read_text() for file in older] == ["older 1", "older 2", "older 3"]
     finally:
         host.end()
+
+
+def test_the_data_of_a_single_node_is_not_left_behind(directory):
+    with running_cluster(directory) as cluster:
+        pass
+    host = Host(directory / "m1", [1, 2])
+    (cluster.directory / "node-1/data").rename(host.directory / "data")
+    assert "has a single node's data" in host.run("up", status=1)

@@ -99,8 +99,23 @@ struct HostCommands {
     }
   }
 
+  /// Catches a single node's configuration to which only `host_addresses` was added.
+  private func checkFirstStart() throws {
+    func hasStore(_ directory: String) -> Bool { Files.exists("\(directory)/CURRENT") }
+    guard !nodes.contains(where: { hasStore($0.configuration.dataDirectory) }) else { return }
+    if hasStore(folder) {
+      throw CommandFailure(
+        "\(folder) has a single node's data, which these nodes would not use. Move its contents into"
+          + " \(folder)/ADDRESS, with that node's address, or choose another data_directory")
+    }
+    if nodes.count > 1, nodes[0].configuration.seeds.isEmpty {
+      Console.complain("warning: seeds is empty, so each node forms its own cluster. Set seeds: [\(nodes[0].address)]")
+    }
+  }
+
   func up(replacing replaced: String?) throws -> Int32 {
     try Self.check(replaced: replaced)
+    try checkFirstStart()
     try Files.makeFolders(folder)
     guard let lock = try FileLock(free: lockFile) else {
       throw CommandFailure("marquee host up is already running for this configuration")
@@ -244,7 +259,11 @@ private final class HostWatch {
       if now >= each.started + Self.trial { each.pause = Self.pauses.first }
       each.due = now + each.pause
       log.error(
-        "a node died", ["node": node.address, "why": node.process.reason ?? "unknown", "again": "\(each.pause)"])
+        "a node died",
+        [
+          "node": node.address, "why": node.process.reason ?? "killed, perhaps for lack of memory",
+          "again": "\(each.pause)",
+        ])
       each.pause = min(each.pause * 2, Self.pauses.last)
       return
     }

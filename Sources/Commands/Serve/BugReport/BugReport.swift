@@ -65,6 +65,7 @@ struct BugReport {
       try addNode(file, at: arguments.text(OptionRule.hostAddress.name))
     } else {
       for address in file.hostAddresses { try addNode(file, at: address) }
+      add("Log of the supervisor") { LogRedaction.redacted(LogSource.lines(ofUnit: "marquee")) }
     }
     if let givenLog { add("Log") { LogRedaction.redacted(givenLog) } }
   }
