@@ -2,6 +2,7 @@
 
 import Dispatch
 import Media
+import World
 
 /// The asset map, a zero byte, and the composition playlist.
 private struct Package: SharedFiles, Sendable {
