@@ -1,4 +1,4 @@
-"""An HTTP server that stands in for another system, and the secret that a node shares with it."""
+"""An HTTP server that imitates another system, and the secret that a node shares with it."""
 
 import http.server
 import threading

@@ -15,7 +15,7 @@ from cluster import ROOT
 HERE = Path(__file__).parent
 BUDGET_CPU_SECONDS = 6000
 RELEASE_BUILD_CPU_SECONDS = 1600
-# Stands in for steps.sh, and prints the steps instead of running them.
+# A stub of steps.sh that prints the steps instead of running them.
 DRY_STEPS = """
 open_results() { results=.; }
 check() { echo "$1" $(printf '%s\\n' "$@" | grep -e --part=); }
