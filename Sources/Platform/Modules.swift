@@ -142,7 +142,7 @@ final class Assembly {
 
   private lazy var accountStore: AccountStore = {
     let signOuts = SignOutList(
-      session: session(of: "accounts"), clock: world.clock, isAlone: { [host] in host.isAlone },
+      session: session(of: "accounts"), clock: world.clock,
       isReliable: { [host] in host.isInStep(for: .signOutList) })
     return AccountStore(session: accountSession, signOuts: signOuts, world: world)
   }()

@@ -20,7 +20,6 @@ public final class TestHost: ServiceHost {
   public var hostID = UUID(high: 7, low: 7)
   public let replicationFactor = 1
   public var featureLevel = FeatureLevel.newest
-  public let isAlone = true
   public let isStoreExternal = false
   public let outageAge: Duration? = nil
   public let isServing = true

@@ -49,9 +49,6 @@ final class Absences {
     }
   }
 
-  /// Whether no other node holds rows, dead or alive.
-  var isAlone: Bool { metadata.snapshot.members.count == 1 && metadata.snapshot.topology.ids.count <= 1 }
-
   /// When all members last answered, seconds since 1970; nil where one has been silent since this node began.
   var wholeUntil: Int64? {
     var seconds = suspected

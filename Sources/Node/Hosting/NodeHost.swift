@@ -29,7 +29,6 @@ final class NodeHost: ServiceHost {
   let externalStore: ExternalStoreService?
   private unowned let node: Node
   private let metadata: Metadata
-  private let absences: Absences
   private let tables: [ServiceTable]
   /// Set once, before anything runs.
   var assembled: (services: [any Service], api: Dispatcher)?
@@ -41,7 +40,8 @@ final class NodeHost: ServiceHost {
     world = node.world
     log = node.log
     settings = node.configuration.services
-    let store: any StatementRunner = externalStore?.runner ?? EngineRunner(engine: node.engine)
+    let store: any StatementRunner =
+      externalStore?.runner ?? SmallClusterRunner(store: EngineRunner(engine: node.engine), metadata: node.metadata)
     let scans = SharedScans(
       store: store, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
     let reads = SharedReads(
@@ -53,11 +53,9 @@ final class NodeHost: ServiceHost {
     repairs = RepairRoutes(node: node)
     compactions = CompactionRoutes(node: node)
     let absences = Absences(metadata: metadata, world: world)
-    self.absences = absences
     let isExternal = externalStore != nil
     availableSession = AvailableSession(
-      session: session, clock: world.clock, wholeUntil: { isExternal ? nil : absences.wholeUntil },
-      isAlone: { !isExternal && absences.isAlone })
+      session: session, clock: world.clock, wholeUntil: { isExternal ? nil : absences.wholeUntil })
     let health = node.health
     jobRunner = JobRunner(
       world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring || !health.mayRunJobs },
@@ -71,7 +69,6 @@ final class NodeHost: ServiceHost {
   var replicationFactor: Int { max(1, metadata.servicesPlacement(isStoreExternal: isStoreExternal)?.factor ?? 1) }
   var featureLevel: FeatureLevel { metadata.snapshot.level }
   var isStoreExternal: Bool { externalStore != nil }
-  var isAlone: Bool { !isStoreExternal && absences.isAlone }
   var outageAge: Duration? { isStoreExternal ? nil : node.health.outageAge }
   var isServing: Bool { node.isServing }
   var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }

@@ -27,7 +27,7 @@ extension BillingService {
       options.events = (settings.subscriberURLs, try machine.keyLine(settings.eventSecretFile), machine.makeFetch(16))
     }
     return BillingService(
-      session: QuorumSession(session: host.session.acting(for: .service("billing")), isAlone: { host.isAlone }),
+      session: QuorumSession(session: host.session.acting(for: .service("billing"))),
       options: options, world: host.world, bearerTokens: BearerTokens(host.secrets), logger: host.log)
   }
 

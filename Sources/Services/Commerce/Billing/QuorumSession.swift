@@ -6,12 +6,8 @@ import Web
 /// Loop-bound.
 public struct QuorumSession {
   private let session: Session
-  private let isAlone: () -> Bool
 
-  /// - Parameter isAlone: whether this node is the whole cluster, whose one replica then knows all that a quorum would.
-  public init(session: Session, isAlone: @escaping () -> Bool = { false }) {
-    (self.session, self.isAlone) = (session, isAlone)
-  }
+  public init(session: Session) { self.session = session }
 
   var strong: StrongSession { StrongSession(session: session) }
 
@@ -20,7 +16,7 @@ public struct QuorumSession {
     async throws(QueryFailure) -> Rows
   {
     var options = options
-    options.consistency = isAlone() ? .one : .quorum
+    options.consistency = .quorum
     return try await session.execute(text, values, options: options)
   }
 

@@ -35,9 +35,7 @@ public struct AccountWatchers {
       let notice = SimpleStatement(
         "INSERT INTO marquee_strong.account_notices (watcher, at, user_id) VALUES (?, ?, ?)",
         [.uuid(try row.required("watcher") as UUID), .timestamp(clock.wallSeconds * 1000), .uuid(userID)])
-      if try await session.writeAtQuorum(notice) { continue }
-      // A cluster with fewer nodes than a quorum of its replication factor has only transactions.
-      _ = try await session.settle(notice.text + " IF NOT EXISTS", notice.values)
+      try await session.write(notice, or: SimpleStatement(notice.text + " IF NOT EXISTS", notice.values))
     }
   }
 

@@ -44,21 +44,14 @@ public final class SignOutList {
 
   private let session: Session
   private let clock: any Clock
-  private let isAlone: () -> Bool
   private let isReliable: () -> Bool
   private var entries: BoundedCache<UUID, Entry>
   private var coverage: Coverage?
 
-  /// - Parameters:
-  ///   - isAlone: whether this node is the whole cluster.
-  ///   - isReliable: whether every member writes the list, and this node's clock agrees with theirs.
-  public init(
-    session: Session, clock: any Clock, isAlone: @escaping () -> Bool,
-    isReliable: @escaping () -> Bool
-  ) {
+  /// - Parameter isReliable: whether every member writes the list, and this node's clock agrees with theirs.
+  public init(session: Session, clock: any Clock, isReliable: @escaping () -> Bool) {
     self.session = session
     self.clock = clock
-    self.isAlone = isAlone
     self.isReliable = isReliable
     entries = BoundedCache(capacity: Self.maxEntries)
   }
@@ -70,7 +63,7 @@ public final class SignOutList {
       list(id)
       _ = try await session.execute(
         "INSERT INTO \(Self.table) (minute, at, session_id) VALUES (?, ?, ?)",
-        [.int(now / 60), .timestamp(now * 1000), .uuid(id)], options: quorum(context: .current))
+        [.int(now / 60), .timestamp(now * 1000), .uuid(id)], consistency: .quorum)
     }
   }
 
@@ -85,8 +78,7 @@ public final class SignOutList {
     }
     let from = ((coverage?.readAtSeconds ?? now) - Self.overlapSeconds - 1) / Self.gridSeconds * Self.gridSeconds
     for minute in (from / 60)...((now + Self.overlapSeconds) / 60) {
-      var options = quorum(context: nil)
-      options.pageSize = Self.maxRowsPerRead
+      let options = SessionOptions(consistency: .quorum, pageSize: Self.maxRowsPerRead, context: nil)
       let rows = try await session.sharing(maxAge: Self.maxSharedAge).execute(
         "SELECT session_id FROM \(Self.table) WHERE minute = ? AND at >= ?", [.int(minute), .timestamp(from * 1000)],
         options: options)
@@ -135,10 +127,6 @@ public final class SignOutList {
     let entry = Entry(listedAt: clock.wallSeconds, isEnded: isEnded || entries.get(sessionID)?.isEnded == true)
     guard let (_, evicted) = entries.set(sessionID, entry), let since = coverage?.since else { return }
     coverage?.since = max(since, evicted.listedAt + Self.overlapSeconds)
-  }
-
-  private func quorum(context: RequestContext?) -> SessionOptions {
-    SessionOptions(consistency: isAlone() ? .one : .quorum, context: context)
   }
 }
 

@@ -50,7 +50,8 @@ public final class StreamLeases {
   /// The same for a lease whose end this node knows.
   func extend(_ id: UUID, endingAt end: Int64, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     guard isReliable(), clock.wallMilliseconds < end else { return false }
-    return try await write(id, until: until, keptSeconds: keptSeconds) && clock.wallMilliseconds < end
+    let statement = Self.statement(id, until: until, keptSeconds: keptSeconds)
+    return try await session.writeAtQuorum(statement) && clock.wallMilliseconds < end
   }
 
   /// Copies a lease that a lightweight transaction has renewed, for media servers to read.
@@ -60,17 +61,11 @@ public final class StreamLeases {
     let last = publishedAt.get(stream.id) ?? TimeUUIDs.milliseconds(of: stream.id) ?? 0
     guard now - last >= intervalMilliseconds else { return }
     let until = stream.heldUntilMilliseconds
-    if try await !write(stream.id, until: until, keptSeconds: keptSeconds) {
-      // A cluster with fewer nodes than a quorum of its replication factor has only transactions.
-      _ = try await session.settle(
-        "UPDATE \(Self.table) USING TTL ? SET held_until = ? WHERE stream_id = ? IF held_until != ?",
-        [.int(keptSeconds), .timestamp(until), .uuid(stream.id), .timestamp(until)])
-    }
+    let transaction = SimpleStatement(
+      "UPDATE \(Self.table) USING TTL ? SET held_until = ? WHERE stream_id = ? IF held_until != ?",
+      [.int(keptSeconds), .timestamp(until), .uuid(stream.id), .timestamp(until)])
+    try await session.write(Self.statement(stream.id, until: until, keptSeconds: keptSeconds), or: transaction)
     publishedAt.set(stream.id, now)
-  }
-
-  private func write(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
-    try await session.writeAtQuorum(Self.statement(id, until: until, keptSeconds: keptSeconds))
   }
 
   /// Tells media servers of a renewal without a quorum. At worst it keeps a slot from being given away.

@@ -58,8 +58,6 @@ public protocol ServiceHost: AnyObject {
   /// The services' main keyspace's, over all datacenters. With an external store, 3.
   var replicationFactor: Int { get }
   var featureLevel: FeatureLevel { get }
-  /// Whether this node is the whole cluster.
-  var isAlone: Bool { get }
   /// For how long some strong data has lacked a quorum of live replicas. Nil while none does, or it is external.
   var outageAge: Duration? { get }
   /// False while the node starts, joins or leaves.

@@ -14,8 +14,6 @@ public protocol EncodingDirectory: MediaDirectory {
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool
   /// How many replicas that keyspace has, over all datacenters.
   var replicationFactor: Int { get }
-  /// Whether that keyspace's replicas are other machines than the `members`.
-  var isStoreExternal: Bool { get }
   var featureLevel: FeatureLevel { get }
   /// Whether the cluster is being restored, so that its tables are incomplete.
   var isRestoring: Bool { get }

@@ -47,10 +47,6 @@ final class EncodingContext {
     sourceFolders = SourceFolders(options.sourceFolders, on: sharedFiles, diskRoot: world.disk.root)
     keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
     store = JobStore(session: session, clock: world.clock)
-    store.fewNodes = {
-      let count = directory.members().count
-      return count < directory.replicationFactor && !directory.isStoreExternal ? count : nil
-    }
     trackChanges = TrackChanges(session: session, clock: world.clock, directory: directory)
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock), workers: world.workers, changes: trackChanges)

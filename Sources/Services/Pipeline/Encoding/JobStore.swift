@@ -52,8 +52,6 @@ final class JobStore {
   private let reader: JobReader
   private let assignmentTrimmer: QueueTrimmer
   private let jobTrimmer: QueueTrimmer
-  /// How many nodes there are, where they are fewer than the keyspace's replicas: ALL never answers there.
-  var fewNodes: () -> Int? = { nil }
   /// Runs between publishing a title and ending its task, so a node that dies there leaves it to the next attempt.
   var afterPublishing: (Publication) async throws(QueryFailure) -> Void = { _ in }
 
@@ -81,8 +79,7 @@ final class JobStore {
   /// - Parameter isExact: whether all replicas are asked, and must answer.
   private func read(_ text: String, _ values: [CQLValue], isExact: Bool) async throws(QueryFailure) -> Rows {
     guard isExact else { return try await session.execute(text, values) }
-    let nodes = fewNodes()
-    return try await exactSession.execute(text, values, consistency: nodes == 1 ? .one : nodes == 2 ? .two : .all)
+    return try await exactSession.execute(text, values, consistency: .all)
   }
 
   // MARK: jobs

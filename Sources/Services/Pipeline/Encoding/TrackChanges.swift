@@ -145,10 +145,8 @@ final class TrackChanges {
   /// A change that was made to an older row would be lost, so this needs a quorum.
   func encode(of videoID: String) async throws(QueryFailure) -> EncodeRow? {
     let read = EncodeTable.read(.tracks, of: videoID)
-    let isAlone = directory.members().count == 1 && !directory.isStoreExternal
     return try read.decode(
-      await exactSession.execute(read.statement.text, read.statement.values, consistency: isAlone ? .one : .localQuorum)
-    )
+      await exactSession.execute(read.statement.text, read.statement.values, consistency: .localQuorum))
   }
 
   /// Writes just after the row that was read, so that an encode that was published meanwhile wins. If two nodes update

@@ -29,7 +29,6 @@ public final class AvailableSession {
   let session: Session
   let clock: any Clock
   private let wholeUntil: () -> Int64?
-  private let isAlone: () -> Bool
   private let shared: Shared
 
   /// One for all who act through one session, so that what is written in one tick has an order.
@@ -38,40 +37,31 @@ public final class AvailableSession {
     var timestamps = Timestamps(judge: { nil })
   }
 
-  /// - Parameters:
-  ///   - wholeUntil: when all nodes last answered, seconds since 1970; nil: nobody can say.
-  ///   - isAlone: whether this node is the whole cluster, whose one replica then knows all that a quorum would.
-  public convenience init(
-    session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil },
-    isAlone: @escaping () -> Bool = { false }
-  ) {
-    self.init(session, clock, wholeUntil, isAlone, Shared())
+  /// - Parameter wholeUntil: when all nodes last answered, seconds since 1970; nil: nobody can say.
+  public convenience init(session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil }) {
+    self.init(session, clock, wholeUntil, Shared())
   }
 
-  private init(
-    _ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ isAlone: @escaping () -> Bool,
-    _ shared: Shared
-  ) {
+  private init(_ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ shared: Shared) {
     self.session = session
     self.clock = clock
     self.wholeUntil = wholeUntil
-    self.isAlone = isAlone
     self.shared = shared
   }
 
   /// The same for somebody else, such as the viewer whose request is served.
   public func acting(for principal: Principal) -> AvailableSession {
-    AvailableSession(session.acting(for: principal), clock, wholeUntil, isAlone, shared)
+    AvailableSession(session.acting(for: principal), clock, wholeUntil, shared)
   }
 
   /// As `Session.sharing`.
   public func sharing(maxAge: Duration) -> AvailableSession {
-    AvailableSession(session.sharing(maxAge: maxAge), clock, wholeUntil, isAlone, shared)
+    AvailableSession(session.sharing(maxAge: maxAge), clock, wholeUntil, shared)
   }
 
   /// As `Session.sharingScans`.
   public var sharingScans: AvailableSession {
-    AvailableSession(session.sharingScans, clock, wholeUntil, isAlone, shared)
+    AvailableSession(session.sharingScans, clock, wholeUntil, shared)
   }
 
   /// For what must never be wrong.
@@ -150,13 +140,13 @@ public final class AvailableSession {
     var first = options
     // The second try needs time, too.
     if let deadline = options.deadline { first.deadline = clock.now + (deadline - clock.now) / 2 }
-    session.execute(statement.text, statement.values, options: first) { [session, wholeUntil, isAlone] result in
+    session.execute(statement.text, statement.values, options: first) { [session, wholeUntil] result in
       guard case .failure(let failure) = result, failure.lacksReplicas else {
         options.context?.served(at: .quorum)
         return completion(result)
       }
       sometimes("a service asked one replica alone")
-      options.context?.served(at: isAlone() ? .quorum : .one(asOfSeconds: wholeUntil()))
+      options.context?.served(at: .one(asOfSeconds: wholeUntil()))
       var options = options
       options.consistency = .one
       session.execute(statement.text, statement.values, options: options, completion: completion)

@@ -49,7 +49,7 @@ public final class StrongSession {
       RequestContext.current?.served(at: .strong)
       return rows
     } catch {
-      // A cluster with fewer nodes than a quorum of its replication factor has only serial reads.
+      // With fewer nodes than the replication factor, most of them still decide.
       guard case .request(.unavailable) = error else { throw error }
       return try await read(statement.text, statement.values)
     }
@@ -79,6 +79,12 @@ public final class StrongSession {
       guard case .request(.unavailable) = error else { throw error }
       return false
     }
+  }
+
+  /// The same, and it succeeds wherever a lightweight transaction would: that needs only most of the nodes that exist.
+  /// - Parameter transaction: has the same effect.
+  public func write(_ statement: SimpleStatement, or transaction: SimpleStatement) async throws(QueryFailure) {
+    if try await !writeAtQuorum(statement) { _ = try await settle(transaction.text, transaction.values) }
   }
 
   /// Runs an INSERT, UPDATE or DELETE with a condition.

@@ -68,7 +68,7 @@ final class AccountBed {
     outage = runner
     let grace = OutageGrace(seconds: 3_600) { runner.age }
     let session = Session(runner: runner, principal: .service("accounts"))
-    let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
+    let signOuts = SignOutList(session: session, clock: loop.clock, isReliable: { true })
     let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, world: loop.world)
     strong = StrongSession(session: session)
     available = AvailableSession(session: session, clock: loop.clock)
@@ -120,7 +120,7 @@ final class AccountBed {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("accounts"))
     return AccountStore(
       session: StrongSession(session: session),
-      signOuts: SignOutList(session: session, clock: clock, isAlone: { false }, isReliable: { true }),
+      signOuts: SignOutList(session: session, clock: clock, isReliable: { true }),
       world: site.loop.world)
   }
 

@@ -41,7 +41,7 @@ private final class OtherNode {
     link = Link(EngineRunner(engine: bed.bed.engine))
     list = SignOutList(
       session: Session(runner: link, principal: .service("accounts")), clock: bed.site.loop.clock,
-      isAlone: { false }, isReliable: { isReliable })
+      isReliable: { isReliable })
   }
 
   func follow() throws {

@@ -155,7 +155,6 @@ extension TestBed {
 }
 
 final class Members: EncodingDirectory {
-  let isStoreExternal = false
   let isRestoring = false
   var nodes: [MediaNode]
   var replicationFactor = 2
