@@ -19,9 +19,9 @@ extension BillingService {
     guard settings.provider != .none else { return nil }
     var options = BillingOptions(
       provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel },
-      hostID: host.hostID, members: { host.members }, post: post, brand: brand)
-    // A restore changes the schema when it begins and when it ends.
-    options.restoreEpoch = { host.isRestoring ? nil : host.upheavals }
+      hostID: host.hostID, members: { host.members }, post: post, brand: brand,
+      // A restore changes the schema when it begins and when it ends.
+      restoreEpoch: { host.isRestoring ? nil : host.upheavals })
     if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }
     if !settings.subscriberURLs.isEmpty {
       options.events = (settings.subscriberURLs, try machine.keyLine(settings.eventSecretFile), machine.makeFetch(16))

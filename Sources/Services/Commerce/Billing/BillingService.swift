@@ -30,7 +30,7 @@ struct BillingOptions {
   var post: Post?
   var brand = Brand()
   /// As `RestoreLog` takes it.
-  var restoreEpoch: () -> UInt64? = { 0 }
+  var restoreEpoch: () -> UInt64?
 }
 
 /// Loop-bound.

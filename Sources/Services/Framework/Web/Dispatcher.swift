@@ -66,8 +66,7 @@ public struct DispatcherOptions {
   public var filters: FilterService?
   /// Notes what is changed.
   public var audit: AuditService?
-  /// Why no request is served now, if that is so.
-  public var refusal: (() -> Problem?)?
+  fileprivate var refusals: [() -> Problem?] = []
   /// The node's own refusal. It comes before a token or a pass is checked.
   public var gate: ((RequestHead, Route) -> WebResponse?)?
   /// May delay a request.
@@ -82,6 +81,9 @@ public struct DispatcherOptions {
     self.maxRequestsPerSecond = maxRequestsPerSecond
     self.proxies = proxies.compactMap(IPPrefix.init)
   }
+
+  /// - Parameter refusal: says why no request is served now, if that is so.
+  public mutating func addRefusal(_ refusal: @escaping () -> Problem?) { refusals.append(refusal) }
 }
 
 /// One listener's routes with everything around them. Loop-bound.
@@ -225,7 +227,9 @@ public final class Dispatcher {
     request.bearer = admitted.bearer
     try takeTurn(admitted, from: request.place)
     try await options.hold?(admitted.route)
-    if admitted.route.access != .node, let problem = options.refusal?() { throw problem }
+    for refusal in options.refusals where admitted.route.access != .node {
+      if let problem = refusal() { throw problem }
+    }
     if let bearer = admitted.bearer {
       try await authorization.checkSession(of: bearer, for: admitted.route)
       authorization.watch(request.body, of: bearer)

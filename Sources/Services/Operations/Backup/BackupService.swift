@@ -76,7 +76,7 @@ public final class BackupService: Service {
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
     guard listener == .api else { return }
-    options.refusal = { [host = context.host] in
+    options.addRefusal { [host = context.host] in
       guard host.isRestoring else { return nil }
       return Problem(503, "restoring", "The service is being restored", "Try again later.", retryAfterSeconds: 60)
     }

@@ -46,11 +46,10 @@ final class EncodingContext {
     paths = options.paths
     sourceFolders = SourceFolders(options.sourceFolders, on: sharedFiles, diskRoot: world.disk.root)
     keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
-    store = JobStore(session: session, clock: world.clock)
     trackChanges = TrackChanges(session: session, clock: world.clock, directory: directory)
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock), workers: world.workers, changes: trackChanges)
-    store.afterPublishing = { [trackChanges, subtitles] title throws(QueryFailure) in
+    store = JobStore(session: session, clock: world.clock) { [trackChanges, subtitles] title throws(QueryFailure) in
       guard trackChanges.isEnabled else { return }
       try await trackChanges.queueAudio(of: title)
       try await subtitles.queueLateTracks(of: title)

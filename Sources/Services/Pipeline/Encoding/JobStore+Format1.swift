@@ -15,7 +15,7 @@ struct Format1Jobs {
 
   init(session: Session, clock: any Clock) {
     self.session = session
-    store = JobStore(session: session, clock: clock)
+    store = JobStore(session: session, clock: clock, afterPublishing: { _ in })
   }
 
   /// Every write has a timestamp of the old job, so copying again undoes nothing that has happened since.

@@ -53,9 +53,11 @@ final class JobStore {
   private let assignmentTrimmer: QueueTrimmer
   private let jobTrimmer: QueueTrimmer
   /// Runs between publishing a title and ending its task, so a node that dies there leaves it to the next attempt.
-  var afterPublishing: (Publication) async throws(QueryFailure) -> Void = { _ in }
+  private let afterPublishing: (Publication) async throws(QueryFailure) -> Void
 
-  init(session: Session, clock: any Clock) {
+  init(session: Session, clock: any Clock, afterPublishing: @escaping (Publication) async throws(QueryFailure) -> Void)
+  {
+    self.afterPublishing = afterPublishing
     self.session = AvailableSession(session: session, clock: clock)
     exactSession = session
     self.clock = clock

@@ -136,7 +136,7 @@ final class BillingBed {
     stripe = FakeStripe(loop)
     var options = BillingOptions(
       provider: provider, featureLevel: { [level] in level.current }, hostID: MemberList.hostID(0),
-      members: { [cluster] in cluster.members })
+      members: { [cluster] in cluster.members }, restoreEpoch: { 0 })
     if usesStripe {
       options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, clock: loop.clock)
     }

@@ -135,7 +135,7 @@ import World
   @Test func moreOpenJobsThanAPageAreAllLookedAt() throws {
     let bed = Bed()
     bed.seams.tools = tools(nil)
-    let store = JobStore(session: bed.session, clock: bed.clock)
+    let store = JobStore(session: bed.session, clock: bed.clock) { _ in }
     var ids: [UUID] = []
     while ids.count < 2 * JobStore.pageJobs + 1 {
       let id = bed.world.timeUUIDs.next()
@@ -242,7 +242,7 @@ import World
 
   @Test func whatComesLateUndoesNoEnd() throws {
     let bed = Bed()
-    let store = JobStore(session: bed.session, clock: bed.clock)
+    let store = JobStore(session: bed.session, clock: bed.clock) { _ in }
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
     let id = try bed.run {
