@@ -22,23 +22,24 @@ final class Prices {
     let book: PriceBook
     /// The write times of its versions.
     let stamps: [Int64]
-    var checkedAt: Instant
   }
 
   private static let rows = "FROM marquee_strong.price_books WHERE book = 'all'"
+  private static let maxAge = Duration.seconds(600)
   private static let maxVersions = 1000
   private static let maxTotalBytes = 200 * PriceBook.maxBytes
 
   private let session: StrongSession
   private let clock: any Clock
   private let example: JSON?
-  private var cached: Cached?
+  private let cached: TableFollower<Cached>
   /// By key. Loading the markets' time zones is slow, so a change parses only the new version.
   private var parsed: [String: (json: JSON, version: PriceBook.Version)] = [:]
 
   /// - Parameter example: a version that is there without being published.
   init(session: StrongSession, clock: any Clock, example: JSON?) {
     (self.session, self.clock, self.example) = (session, clock, example)
+    cached = TableFollower(maxAge: Self.maxAge, clock: clock)
   }
 
   private var today: Day { Day(atMilliseconds: clock.wallMilliseconds) }
@@ -65,22 +66,23 @@ final class Prices {
   /// - Parameters:
   ///   - maxAge: after this long, one short read checks whether the cached book is still current.
   ///   - maxReadAge: as `Session.sharing` takes it, for that read.
-  func book(maxAge: Duration = .seconds(600), maxReadAge: Duration = .zero) async throws -> PriceBook {
-    let now = clock.now
-    if let cached, now < cached.checkedAt + maxAge { return cached.book }
+  func book(maxAge: Duration = Prices.maxAge, maxReadAge: Duration = .zero) async throws -> PriceBook {
+    if let known = cached.value(within: maxAge) { return known.book }
+    return try await cached.refresh(sharedAge: maxReadAge, read)?.book ?? PriceBook([])
+  }
+
+  private func read(sharedAge: Duration) async throws -> Cached? {
     let select = SimpleStatement("SELECT WRITETIME(body) AS written_at \(Self.rows)", [])
-    let stamps: [Int64] = try await session.sharing(maxAge: maxReadAge).readCommitted(select).map {
+    let stamps: [Int64] = try await session.sharing(maxAge: sharedAge).readCommitted(select).map {
       try $0.required("written_at")
     }
-    var book = cached?.book ?? PriceBook([])
-    if cached?.stamps != stamps { book = try await parse(published()) }
-    cached = Cached(book: book, stamps: stamps, checkedAt: now)
-    return book
+    if let known = cached.last, known.stamps == stamps { return known }
+    return Cached(book: try await parse(published()), stamps: stamps)
   }
 
   /// For public pages, which prefer old prices to none.
   func displayedBook() async throws -> PriceBook {
-    if let cached { return cached.book }
+    if let known = cached.last { return known.book }
     return try await book()
   }
 
@@ -142,7 +144,7 @@ final class Prices {
   }
 
   private func insert(_ json: JSON, key: String) async throws -> Bool {
-    defer { cached = nil }
+    defer { cached.forget() }
     return try await session.settle(
       "INSERT INTO marquee_strong.price_books (book, from_day, body) VALUES ('all', ?, ?) IF NOT EXISTS",
       [.text(key), .text(json.text)])
@@ -150,7 +152,7 @@ final class Prices {
 
   /// Removes a version whose day has begun nowhere.
   func withdraw(_ day: Day) async throws {
-    defer { cached = nil }
+    defer { cached.forget() }
     guard day >= earliestDay,
       try await session.settle("DELETE \(Self.rows) AND from_day = ? IF EXISTS", [.text("\(day)")])
     else {

@@ -25,16 +25,24 @@ final class Experiments {
   /// Those with the smallest digests are a sample of all.
   private static let maxCompared = 200_000
 
-  private(set) var running: [Experiment] = []
+  private let follower: TableFollower<[Experiment]>
   private let session: AvailableSession
   private let world: World
 
-  init(session: AvailableSession, world: World) { (self.session, self.world) = (session, world) }
+  init(session: AvailableSession, world: World) {
+    self.session = session
+    self.world = world
+    follower = TableFollower(clock: world.clock)
+  }
 
-  func read(maxAge: Duration = .zero) async throws {
-    let session = session.sharing(maxAge: maxAge)
+  var running: [Experiment] { follower.last ?? [] }
+
+  func read(maxAge: Duration = .zero) async throws { try await follower.refresh(sharedAge: maxAge, stored) }
+
+  private func stored(sharedAge: Duration) async throws -> [Experiment]? {
+    let session = session.sharing(maxAge: sharedAge)
     let rows = try await session.execute("SELECT * FROM marquee.experiments WHERE scope = 'all' LIMIT 100")
-    running = try rows.compactMap { row in
+    return try rows.compactMap { row in
       guard let kind = Row.Kind(rawValue: try row.optional("row_kind") ?? "") else { return nil }
       return Experiment(
         name: try row.required("name"), seed: try row.optional("seed") ?? 0, kind: kind,

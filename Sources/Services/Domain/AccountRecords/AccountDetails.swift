@@ -58,9 +58,3 @@ public struct AccountDetails {
     SimpleStatement("DELETE FROM marquee.account_details WHERE user_id = ?", [.uuid(userID)])
   }
 }
-
-/// Nil if a table is missing, as one of this release can be during an upgrade.
-@discardableResult
-public func ifTableExists<Value>(_ body: () async throws -> Value?) async throws -> Value? {
-  do { return try await body() } catch let failure as QueryFailure where failure.saysSchemaIsMissing { return nil }
-}

@@ -34,25 +34,21 @@ public final class SignOutList {
     var isEnded = false
   }
 
-  private struct Coverage {
-    /// Every sign-out of a token issued from then on is listed. Seconds since 1970.
-    var since: Int64
-    /// When the last successful read began, by both clocks.
-    var readAt: Instant
-    var readAtSeconds: Int64
-  }
-
   private let session: Session
   private let clock: any Clock
   private let isReliable: () -> Bool
   private var entries: BoundedCache<UUID, Entry>
-  private var coverage: Coverage?
+  /// Up to when the list has been read, in seconds since 1970.
+  private let follower: TableFollower<Int64>
+  /// Every sign-out of a token issued from then on is listed. Seconds since 1970.
+  private var coveredSince: Int64 = 0
 
   /// - Parameter isReliable: whether every member writes the list, and this node's clock agrees with theirs.
   public init(session: Session, clock: any Clock, isReliable: @escaping () -> Bool) {
     self.session = session
     self.clock = clock
     self.isReliable = isReliable
+    follower = TableFollower(maxAge: Self.maxAge, clock: clock)
     entries = BoundedCache(capacity: Self.maxEntries)
   }
 
@@ -68,27 +64,23 @@ public final class SignOutList {
   }
 
   /// Reads what was announced since the last read.
-  public func follow() async throws(QueryFailure) {
-    let began = clock.now - Self.maxSharedAge
+  public func follow() async throws { try await follower.refresh(sharedAge: Self.maxSharedAge, readNewRows) }
+
+  private func readNewRows(sharedAge: Duration) async throws -> Int64? {
+    guard isReliable() else { return nil }
     let now = clock.wallSeconds
-    if let known = coverage, !(0...Self.maxGapSeconds).contains(now - known.readAtSeconds) { coverage = nil }
-    guard isReliable() else {
-      coverage = nil
-      return
-    }
-    let from = ((coverage?.readAtSeconds ?? now) - Self.overlapSeconds - 1) / Self.gridSeconds * Self.gridSeconds
+    let last = follower.last.flatMap { (0...Self.maxGapSeconds).contains(now - $0) ? $0 : nil }
+    if last == nil { coveredSince = now + 1 }
+    let from = ((last ?? now) - Self.overlapSeconds - 1) / Self.gridSeconds * Self.gridSeconds
     for minute in (from / 60)...((now + Self.overlapSeconds) / 60) {
       let options = SessionOptions(consistency: .quorum, pageSize: Self.maxRowsPerRead, context: nil)
-      let rows = try await session.sharing(maxAge: Self.maxSharedAge).execute(
+      let rows = try await session.sharing(maxAge: sharedAge).execute(
         "SELECT session_id FROM \(Self.table) WHERE minute = ? AND at >= ?", [.int(minute), .timestamp(from * 1000)],
         options: options)
       for row in rows { list(try row.required("session_id")) }
-      if rows.pagingState != nil {
-        coverage = nil
-        return
-      }
+      if rows.pagingState != nil { return nil }
     }
-    coverage = Coverage(since: coverage?.since ?? now + 1, readAt: began, readAtSeconds: now)
+    return now
   }
 
   /// Whether a token's session has ended. Without a quorum a session that is not listed counts as standing.
@@ -118,15 +110,12 @@ public final class SignOutList {
 
   func isListed(_ sessionID: UUID) -> Bool { entries.get(sessionID) != nil }
 
-  private func covers(_ token: SessionToken) -> Bool {
-    guard let coverage else { return false }
-    return token.issuedAt >= coverage.since && clock.now - coverage.readAt < Self.maxAge
-  }
+  private func covers(_ token: SessionToken) -> Bool { token.issuedAt >= coveredSince && follower.current != nil }
 
   private func list(_ sessionID: UUID, isEnded: Bool = false) {
     let entry = Entry(listedAt: clock.wallSeconds, isEnded: isEnded || entries.get(sessionID)?.isEnded == true)
-    guard let (_, evicted) = entries.set(sessionID, entry), let since = coverage?.since else { return }
-    coverage?.since = max(since, evicted.listedAt + Self.overlapSeconds)
+    guard let (_, evicted) = entries.set(sessionID, entry) else { return }
+    coveredSince = max(coveredSince, evicted.listedAt + Self.overlapSeconds)
   }
 }
 

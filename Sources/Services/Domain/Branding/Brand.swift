@@ -52,7 +52,7 @@ public final class Brand {
   /// Reads the store only on a node that has just started, so that nothing goes out under the default name.
   public func load() async throws {
     guard !isLoaded else { return }
-    do { try await refresh() } catch let failure as QueryFailure where failure.saysSchemaIsMissing { return }
+    try await ifTableExists { try await refresh() }
   }
 
   /// As `SettingsDocument.refresh`.

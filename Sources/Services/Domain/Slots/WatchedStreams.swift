@@ -6,6 +6,7 @@
 import AccountRecords
 import Base
 import Sessions
+import Web
 import World
 
 /// Loop-bound.
@@ -22,11 +23,6 @@ public final class WatchedStreams {
     fileprivate init(streamID: UUID) { self.streamID = streamID }
   }
 
-  private struct Reading {
-    var beganAt: Instant
-    var wallSeconds: Int64
-  }
-
   private static let maxInboxAge = Duration.seconds(1)
   /// A notice may arrive this much later than its time says: two clocks differ, and the write takes time.
   private static let overlapSeconds: Int64 = 20
@@ -41,8 +37,8 @@ public final class WatchedStreams {
   private let isReliable: () -> Bool
   /// A stream takes about 400 bytes, and at most 1 KiB.
   private var accounts = BoundedCache<UUID, [Watch]>(capacity: 32_768)
-  private var inbox: Reading?
-  private var nextReadAt: Instant
+  /// Up to when it has been read, in seconds since 1970.
+  private let inbox: TableFollower<Int64>
 
   /// - Parameter isReliable: whether every member notifies watchers, and this node's clock agrees with theirs.
   public init(watchers: AccountWatchers, world: World, isReliable: @escaping () -> Bool) {
@@ -50,18 +46,18 @@ public final class WatchedStreams {
     self.isReliable = isReliable
     id = world.entropy.uuid()
     clock = world.clock
-    nextReadAt = clock.now
+    inbox = TableFollower(maxAge: Self.maxInboxAge, clock: clock)
   }
 
   /// - Returns: nil unless this node made the stream's last renewal, and will hear of any change from now on.
-  func watch(of streamID: UUID, userID: UUID, lease: String?) async throws(QueryFailure) -> Watch? {
+  func watch(of streamID: UUID, userID: UUID, lease: String?) async throws -> Watch? {
     guard let watch = find(streamID, userID), watch.lease == lease else { return nil }
-    let now = clock.exactNow
-    if now >= nextReadAt {
-      try await readInbox(at: now)
+    let now = clock.now
+    if inbox.isDue {
+      if try await inbox.refresh({ _ in try await readInbox() }) == nil { accounts.removeAll() }
       guard find(streamID, userID) === watch else { return nil }
     }
-    guard let inbox, now - inbox.beganAt < Self.maxInboxAge else { return nil }
+    guard inbox.current != nil else { return nil }
     watch.uses += 1
     if let since = watch.registeredAt, now - since < AccountWatchers.maxWatch, watch.uses < Self.maxUses {
       return watch
@@ -88,20 +84,14 @@ public final class WatchedStreams {
     return watch
   }
 
-  /// Early enough for the other heartbeats to go on with the last reading.
-  private func readInbox(at now: Instant) async throws(QueryFailure) {
-    nextReadAt = now + Self.maxInboxAge * 0.8
-    guard isReliable() else { return forgetAll() }
-    let seconds = clock.wallSeconds
-    if let inbox, !(0...Self.maxGapSeconds).contains(seconds - inbox.wallSeconds) { forgetAll() }
-    let since = (inbox?.wallSeconds ?? seconds) - Self.overlapSeconds
-    guard let changed = try await watchers.changedAccounts(for: id, sinceSeconds: since) else { return forgetAll() }
+  private func readInbox() async throws -> Int64? {
+    guard isReliable() else { return nil }
+    let now = clock.wallSeconds
+    let last = inbox.last.flatMap { (0...Self.maxGapSeconds).contains(now - $0) ? $0 : nil }
+    if last != inbox.last { accounts.removeAll() }
+    let since = (last ?? now) - Self.overlapSeconds
+    guard let changed = try await watchers.changedAccounts(for: id, sinceSeconds: since) else { return nil }
     for userID in changed { accounts.remove(userID) }
-    inbox = Reading(beganAt: now, wallSeconds: seconds)
-  }
-
-  private func forgetAll() {
-    inbox = nil
-    accounts.removeAll()
+    return now
   }
 }

@@ -29,8 +29,7 @@ public final class TakeDowns {
   private let shelf: Shelf
   private let clock: any Clock
   private let isVersioned: () -> Bool
-  private var latest: Reading?
-  private var nextReadAt: Instant
+  private let follower: TableFollower<Int64>
   /// Each with the version that was known before its licence was read.
   private var allowed = BoundedCache<String, Reading>(capacity: 32_768)
 
@@ -40,27 +39,25 @@ public final class TakeDowns {
     self.shelf = shelf
     self.clock = clock
     self.isVersioned = isVersioned
-    nextReadAt = clock.now
+    follower = TableFollower(maxAge: Self.maxVersionAge, clock: clock)
   }
 
   /// Call it once a take-down is stored. When it returns, every node's `check` sees that.
   public static func announce(in session: StrongSession, world: World) async throws {
     let version = CQLValue.bigint(Int64(bitPattern: world.entropy.next()))
-    do throws(QueryFailure) {
+    // Until an upgrade has added the table, no node remembers anything.
+    try await ifTableExists {
       _ = try await session.settle(
         "UPDATE marquee_strong.take_down_version SET version = ? WHERE id = 0 IF version != ?", [version, version])
-    } catch  where error.saysSchemaIsMissing {
-      // Until an upgrade has added the table, no node remembers anything.
-      return
+      try await world.spawner.sleep(maxVersionAge * 1.1)
     }
-    try await world.spawner.sleep(maxVersionAge * 1.1)
   }
 
   /// - Throws: `LicenceRefusal.takenDown` if the title or its series was taken down.
   public func check(_ videoID: String) async throws {
-    let now = clock.exactNow
-    if now >= nextReadAt { try await readVersion(at: now) }
-    let version = latest.flatMap { now - $0.beganAt < Self.maxVersionAge ? $0.version : nil }
+    let now = clock.now
+    if follower.isDue { try await follower.refresh(sharedAge: Self.maxSharedAge, readVersion) }
+    let version = follower.current
     for case let id? in [videoID, shelf.series(of: videoID)] {
       if let known = allowed.get(id), known.version == version, now - known.beganAt < Self.maxTitleAge,
         !shelf.isTakenDown(id)
@@ -84,13 +81,12 @@ public final class TakeDowns {
     }
   }
 
-  /// Early enough for the other requests to go on with the last reading.
-  private func readVersion(at now: Instant) async throws(QueryFailure) {
-    let began = now - Self.maxSharedAge
-    nextReadAt = began + Self.maxVersionAge * 0.8
-    guard isVersioned() else { return }
+  private func readVersion(sharedAge: Duration) async throws -> Int64? {
     let select = SimpleStatement("SELECT version FROM marquee_strong.take_down_version WHERE id = 0")
-    guard let rows = try await session.sharing(maxAge: Self.maxSharedAge).readCommittedIfCreated(select) else { return }
-    latest = Reading(version: try rows.first?.optional("version") ?? 0, beganAt: began)
+    guard isVersioned(), let rows = try await session.sharing(maxAge: sharedAge).readCommittedIfCreated(select) else {
+      return nil
+    }
+    let version: Int64? = try rows.first?.optional("version")
+    return version ?? 0
   }
 }

@@ -17,7 +17,7 @@ public final class FilterService {
 
   private let session: AvailableSession
   private let world: World
-  private var filters: [RequestFilter] = []
+  private let follower: TableFollower<[RequestFilter]>
   private var copies = 0
   private let operations: () -> [String]
   private let isMember: (_ address: String) -> Bool
@@ -33,7 +33,10 @@ public final class FilterService {
     self.world = world
     self.operations = operations
     self.isMember = isMember
+    follower = TableFollower(clock: world.clock)
   }
+
+  private var filters: [RequestFilter] { follower.last ?? [] }
 
   /// Does what the filters want of a request.
   /// - Throws: where it is not to be served.
@@ -71,10 +74,12 @@ public final class FilterService {
 
   // MARK: The store's
 
-  func read(maxAge: Duration = .zero) async throws {
-    let session = session.sharing(maxAge: maxAge)
+  func read(maxAge: Duration = .zero) async throws { try await follower.refresh(sharedAge: maxAge, stored) }
+
+  private func stored(sharedAge: Duration) async throws -> [RequestFilter]? {
+    let session = session.sharing(maxAge: sharedAge)
     let rows = try await session.execute("SELECT name, filter FROM marquee.request_filters WHERE scope = 'all'")
-    filters = try rows.compactMap { row throws(QueryFailure) in
+    return try rows.compactMap { row throws(QueryFailure) in
       let (name, text): (String, String) = (try row.required("name"), try row.required("filter"))
       // One of a newer release is not known here.
       return (try? JSON(parsing: text)).flatMap { try? RequestFilter(name, RequestValue($0), operations: operations()) }

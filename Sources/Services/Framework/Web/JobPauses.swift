@@ -9,44 +9,33 @@ final class JobPauses {
   static let table = ServiceTable(
     "marquee.paused_jobs", "The background jobs that operators have paused, in one partition (scope is 'all').",
     "(scope TEXT, name TEXT, PRIMARY KEY ((scope), name))")
-  /// A node reuses its own read for the first, and that read may be as old as the second.
-  private static let maxAge = Duration.seconds(2)
-  private static let maxSharedAge = Duration.seconds(1)
-
   private let session: AvailableSession?
-  private let clock: any Clock
-  private var known: (names: Set<String>, at: Instant)?
+  private let names: TableFollower<Set<String>>
 
   init(session: AvailableSession?, clock: any Clock) {
     self.session = session
-    self.clock = clock
+    names = TableFollower(maxAge: .seconds(3), clock: clock)
   }
 
-  /// As the last read found them.
-  var lastKnown: Set<String> { known?.names ?? [] }
+  var lastKnown: Set<String> { names.last ?? [] }
 
-  func isPaused(_ name: String) async throws(QueryFailure) -> Bool {
-    if let known, clock.now - known.at < Self.maxAge { return known.names.contains(name) }
-    return try await read(maxAge: Self.maxSharedAge).contains(name)
+  func isPaused(_ name: String) async throws -> Bool {
+    if let known = names.current { return known.contains(name) }
+    return try await read(sharedAge: .seconds(1)).contains(name)
   }
 
-  func read(maxAge: Duration = .zero) async throws(QueryFailure) -> Set<String> {
-    guard let session = session?.sharing(maxAge: maxAge) else { return [] }
-    let began = clock.now
-    var names: Set<String> = []
-    do {
-      let rows = try await session.execute("SELECT name FROM marquee.paused_jobs WHERE scope = 'all'")
-      for row in rows { names.insert(try row.required("name")) }
-    } catch {
-      // During an upgrade the table may not exist yet.
-      guard error.saysSchemaIsMissing else { throw error }
+  func read(sharedAge: Duration = .zero) async throws -> Set<String> {
+    let found = try await names.refresh(sharedAge: sharedAge) { age in
+      let rows = try await ifTableExists {
+        try await session?.sharing(maxAge: age).execute("SELECT name FROM marquee.paused_jobs WHERE scope = 'all'")
+      }
+      return Set(try (rows ?? Rows.none).map { try $0.required("name") as String })
     }
-    known = (names, began)
-    return names
+    return found ?? []
   }
 
   /// Needs a quorum, so that every quorum sees it afterwards.
-  func set(_ name: String, isPaused: Bool) async throws(QueryFailure) {
+  func set(_ name: String, isPaused: Bool) async throws {
     let text =
       isPaused
       ? "INSERT INTO marquee.paused_jobs (scope, name) VALUES ('all', ?) IF NOT EXISTS"
