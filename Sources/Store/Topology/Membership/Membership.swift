@@ -91,6 +91,7 @@ public final class Membership {
   }
 
   private func receive(_ message: NodeStates, from: UUID) {
+    peers.heard(from: from)
     guard admits(message, from: from) else { return }
     // Some may not know yet who has left. And what is said of a life to come could not be outlived.
     let last = world.clock.wallSeconds + Self.maxAheadSeconds

@@ -17,6 +17,10 @@ public struct PeerConfiguration: Sendable {
   public var requestTimeout: Duration = .seconds(15)
   /// A connection that is in use is pinged each second after so long without a message.
   var pingAfter: Duration = .seconds(5)
+  /// The same for one with unanswered requests.
+  var pingBusyAfter: Duration = .seconds(2)
+  /// Such a connection is given up once it has been silent for so many sweeps in which the peer's gossip did arrive.
+  var maxOneWaySweeps = 5
   /// After so long without a message from a peer its connection is given up.
   var deadAfter: Duration = .seconds(15)
   var minBackoff: Duration = .milliseconds(50)

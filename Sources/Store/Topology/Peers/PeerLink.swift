@@ -126,6 +126,8 @@ final class PeerLink {
     backoff = peers.configuration.minBackoff
   }
 
+  func noteHeardElsewhere() { connection?.isHeardElsewhere = true }
+
   func close() { connection?.abandon("closed") }
 
   /// Gives up a connection that is not needed now; the next use makes another.

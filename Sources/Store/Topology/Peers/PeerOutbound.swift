@@ -13,6 +13,9 @@ final class PeerOutbound: StreamHandler {
   private var messages = MessageReader()
   /// When the last message came, or the attempt began.
   private var lastHeard: Instant
+  /// Whether the peer has spoken on a connection of its own since the last sweep.
+  var isHeardElsewhere = false
+  private var oneWaySweeps = 0
   private let ours: Hello
   /// Nil where the cluster has no secret.
   private var proof: PeerProof?
@@ -81,6 +84,7 @@ final class PeerOutbound: StreamHandler {
 
   func received(_ bytes: RawSpan) {
     lastHeard = peers.world.clock.now
+    oneWaySweeps = 0
     do throws(MessageProblem) {
       while link != nil, let message = try messages.next(in: bytes, maxPayloadBytes: maxPayloadBytes) {
         take(message.header, message.payload.bytes(in: bytes))
@@ -141,6 +145,9 @@ final class PeerOutbound: StreamHandler {
 
   func sweep(now: Instant) {
     let configuration = peers.configuration
+    let isBusy = isReady && link?.pendingCount != 0
+    if isBusy, isHeardElsewhere { oneWaySweeps += 1 }
+    isHeardElsewhere = false
     if !isReady {
       // The wire's own timeout is for the connection; this one is for the hello behind it.
       let patience = configuration.connectTimeout + configuration.greetingTimeout
@@ -152,7 +159,9 @@ final class PeerOutbound: StreamHandler {
       lastHeard = now
     } else if now >= lastHeard + configuration.deadAfter {
       abandon("the peer stopped responding")
-    } else if now >= lastHeard + configuration.pingAfter {
+    } else if oneWaySweeps >= configuration.maxOneWaySweeps {
+      abandon("the peer is running, but receives nothing from this node")
+    } else if now >= lastHeard + (isBusy ? configuration.pingBusyAfter : configuration.pingAfter) {
       stream?.withOutput { MessageWriter.write(.ping, requestID: 0, to: &$0) }
     }
   }

@@ -172,6 +172,9 @@ public final class Peers {
   /// The node was heard of by other ways: connecting is worth another attempt at once.
   public func expect(_ hostID: UUID) { for links in linkOf { links[hostID]?.forgetBackoff() } }
 
+  /// A node's gossip has arrived. If it answers nothing meanwhile, the network is blocked in one direction.
+  public func heard(from hostID: UUID) { linkOf[Int(Lane.requests.rawValue)][hostID]?.noteHeardElsewhere() }
+
   /// Requests that wait for an answer.
   public var pendingCount: Int { links.values.reduce(0) { $0 + $1.pendingCount } }
   public var connectedCount: Int { links.values.count { $0.isReady } }
