@@ -15,7 +15,6 @@ public final class LineLog: AdjustableLogSink {
   private lazy var output = LogOutput(timers: clock) { [unowned self] in
     line(.warning, "log lines were dropped, because they could not be written", [("count", "\($0)")])
   }
-  private let rotation = LogRotation()
   private let format: Configuration.Logging.Format
   public var level: LogLevel
 
@@ -29,9 +28,10 @@ public final class LineLog: AdjustableLogSink {
     Logger(sink: LineLog(clock: clock, settings), minimum: .debug)
   }
 
+  public var backlogProgress: UInt64? { output.writer.progress }
+
   public func write(level: LogLevel, event: String, facts: [(String, String)]) {
     guard level >= self.level || Self.lifecycleEvents.contains(event) else { return }
-    rotation?.rotateIfFull()
     output.write(line(level, event, facts))
   }
 

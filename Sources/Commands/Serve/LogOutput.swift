@@ -1,66 +1,51 @@
-// Writes log lines to standard error without waiting for their reader. While a pipe or a socket is full, lines wait
-// here, and beyond a limit they are dropped. Otherwise a line is written at once, so a crash loses none.
+// Writes log lines to standard error without depending on their reader or their disk. While that is blocked, lines
+// wait in memory, and beyond a limit they are dropped.
 
 import Base
 import Glibc
+import Loop
 import World
 
 /// Loop-bound.
 final class LogOutput {
-  private static let maxWaitingBytes = 1 << 20
-  /// A pipe that polls as writable takes so many bytes without blocking.
-  private static let pieceBytes = 4096
+  static let maxWaitingBytes = 1 << 20
+  /// While the log keeps up, a line is waited for so long, so that a crash loses none.
+  private static let patienceMilliseconds: Int32 = 10
   private static let retryInterval = Duration.milliseconds(100)
 
-  private let descriptor: Int32
+  private static let standardError: BackgroundWriter = {
+    atexit { LogOutput.standardError.wait(milliseconds: 1000) }
+    let rotation = LogRotation()
+    return BackgroundWriter(to: STDERR_FILENO, maxBytes: maxWaitingBytes) { rotation?.rotateIfFull() }
+  }()
+
+  let writer: BackgroundWriter
   private let timers: any Timers
   private let noteOfDropped: (_ lines: Int) -> String
-  private var waiting: ArraySlice<UInt8> = []
   private var droppedLines = 0
-  private var isRetryDue = false
 
   /// - Parameter noteOfDropped: makes the line that takes the place of those that were dropped.
-  init(to descriptor: Int32 = STDERR_FILENO, timers: any Timers, noteOfDropped: @escaping (Int) -> String) {
-    self.descriptor = descriptor
+  init(to writer: BackgroundWriter? = nil, timers: any Timers, noteOfDropped: @escaping (Int) -> String) {
+    self.writer = writer ?? Self.standardError
     self.timers = timers
     self.noteOfDropped = noteOfDropped
   }
 
   func write(_ line: String) {
-    if droppedLines == 0, waiting.count + line.utf8.count <= Self.maxWaitingBytes {
-      waiting += line.utf8
-    } else {
+    let keepsUp = writer.progress == nil
+    guard droppedLines == 0, writer.append(line) else {
       droppedLines += 1
+      if droppedLines == 1 { reportDroppedLater() }
+      return
     }
-    flush()
+    if keepsUp { writer.wait(milliseconds: Self.patienceMilliseconds) }
   }
 
-  private func flush() {
-    while !waiting.isEmpty || droppedLines > 0 {
-      if waiting.isEmpty {
-        waiting = ArraySlice(noteOfDropped(droppedLines).utf8)
-        droppedLines = 0
-      }
-      guard writePiece() else { return retryLater() }
-    }
-    waiting = []
-  }
-
-  private func writePiece() -> Bool {
-    var request = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-    guard unsafe poll(&request, 1, 0) == 1 else { return false }
-    let piece = Array(waiting.prefix(Self.pieceBytes))
-    let count = unsafe Glibc.write(descriptor, piece, piece.count)
-    waiting.removeFirst(max(0, count))
-    return count > 0
-  }
-
-  private func retryLater() {
-    guard !isRetryDue else { return }
-    isRetryDue = true
+  private func reportDroppedLater() {
     timers.schedule(after: Self.retryInterval) { [weak self] in
-      self?.isRetryDue = false
-      self?.flush()
+      guard let self else { return }
+      guard writer.progress == nil, writer.append(noteOfDropped(droppedLines)) else { return reportDroppedLater() }
+      droppedLines = 0
     }
   }
 }

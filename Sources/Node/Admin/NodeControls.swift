@@ -12,6 +12,8 @@ import World
 /// A log whose level can change while the node runs.
 public protocol AdjustableLogSink: LogSink {
   var level: LogLevel { get set }
+  /// Grows while waiting lines are written; nil if none wait.
+  var backlogProgress: UInt64? { get }
 }
 
 public enum LogLevelName: String, CaseIterable, APIValue, Sendable {

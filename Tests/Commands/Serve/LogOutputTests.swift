@@ -1,4 +1,5 @@
 import Glibc
+import Loop
 import TestWorld
 import Testing
 
@@ -11,14 +12,17 @@ import Testing
     defer { for end in ends { close(end) } }
     _ = fcntl(ends[0], F_SETFL, O_NONBLOCK)
     let loop = TestLoop()
-    let output = LogOutput(to: ends[1], timers: loop.world.timers) { "dropped \($0)\n" }
+    let writer = BackgroundWriter(to: ends[1], maxBytes: LogOutput.maxWaitingBytes)
+    let output = LogOutput(to: writer, timers: loop.world.timers) { "dropped \($0)\n" }
     let lines = (0..<400).map { "\($0) " + String(repeating: "x", count: 5_000) }
     for line in lines { output.write(line + "\n") }
 
     var bytes: [UInt8] = []
     var piece = [UInt8](repeating: 0, count: 1 << 16)
-    while case let count = read(ends[0], &piece, piece.count), count > 0 {
-      bytes += piece[..<count]
+    #expect(writer.progress != nil)
+    while !bytes.suffix(16).contains(UInt8(ascii: "d")) {
+      let count = read(ends[0], &piece, piece.count)
+      bytes += piece[..<max(0, count)]
       withExtendedLifetime(output) { loop.pass(.seconds(1)) }
     }
     let seen = bytes.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
