@@ -170,7 +170,7 @@ public final class Node {
     vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
     vitals.endpoints = endpoints.local
     if metadata.snapshot.level.allows(.crashNotices) { vitals.lastCrashSeconds = services?.lastCrashSeconds ?? 0 }
-    if metadata.snapshot.level.allows(.diskNotices) { vitals.disk = health.disk }
+    if metadata.snapshot.level.allows(.diskNotices) { health.describe(in: &vitals) }
     return vitals
   }
 

@@ -17,7 +17,7 @@ struct HealthGate {
   /// Time decides nearly every answer: tokens, passes, licence windows and release dates all depend on it.
   func publicRefusal(of head: RequestHead, for route: Route) -> WebResponse? {
     let isClockWrong = health.isClockWrong
-    guard isClockWrong || !health.hasMajority, route.access != .node, !Self.probes.contains(route.operation) else {
+    guard isClockWrong || !health.isPreferred, route.access != .node, !Self.probes.contains(route.operation) else {
       return nil
     }
     let area = head.target.segments.first

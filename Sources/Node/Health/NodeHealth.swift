@@ -1,7 +1,8 @@
-// Whether this node and its peers are well: their clocks, their disks, and whom they reach. Background jobs, the HTTP
-// listeners, `status`, `doctor` and the metrics all ask here.
+// Whether this node and its peers are well: their clocks, disks and loops, and whom they reach. The coordinator,
+// background jobs, the HTTP listeners, `status`, `doctor` and the metrics all ask here.
 
 import Base
+import ExternalStore
 import Gossip
 import Membership
 import Metadata
@@ -11,30 +12,48 @@ import World
 
 /// Loop-bound.
 final class NodeHealth {
-  /// In ticks rather than by the clock, so that a pause of the process does not count.
-  private static let maxStalledTicks = 10
+  /// Nil with the embedded store.
+  var externalStore: ExternalCluster?
 
   private unowned let node: Node
-  private var lastSyncedWrite: UInt64 = 0
-  private var stalledTicks = 0
-  private var quorumLostAt: Instant?
+  private var syncs = StallDetector()
+  private var logLines = StallDetector()
+  private var loop = LoopLag()
+  private var outage: OutageClock
   private var reachesMajority = true
+  private var hasReplicaQuorum = true
   private var haveMembersChanged = true
+  /// Live members whose work the others had better do.
+  private var avoided: Set<UUID> = []
 
   init(_ node: Node) {
     self.node = node
+    outage = OutageClock(store: node.store, clock: node.world.clock)
     node.metadata.observe { [weak self] _ in self?.haveMembersChanged = true }
   }
 
   /// Once a second.
   func tick() {
-    followMembers()
+    followQuorum()
+    let snapshot = node.metadata.snapshot
+    if snapshot.level.allows(.outageGrace), snapshot.schema.keyspaces[ServiceTable.strongKeyspace] != nil, !isClockWrong
+    {
+      outage.saveIfDue()
+    }
     let wasStalled = disk == .stalled
-    let synced = node.store.lastSyncedWrite
-    stalledTicks = node.store.isSyncPending && synced == lastSyncedWrite ? stalledTicks + 1 : 0
-    lastSyncedWrite = synced
+    syncs.sample(node.store.isSyncPending ? node.store.lastSyncedWrite : nil)
     if disk == .stalled, !wasStalled { node.log.error("the disk does not complete a sync") }
     if disk == .working, wasStalled { node.log.info("the disk completes syncs again") }
+    logLines.sample((node.log.sink as? any AdjustableLogSink)?.backlogProgress)
+    loop.sample(node.world.clock.now)
+    chooseAvoided()
+  }
+
+  func describe(in vitals: inout Vitals) {
+    vitals.disk = disk
+    vitals.isLoopSlow = loop.isSlow
+    vitals.isLogBlocked = logLines.isStalled
+    vitals.lacksExternalStore = externalStore?.lacksQuorum == true
   }
 
   var isClockWrong: Bool { node.refusedSkewMicroseconds != nil }
@@ -51,37 +70,44 @@ final class NodeHealth {
     return node.metadata.isAlive(hostID) && node.membership.vitals.vitals(of: hostID)?.isClockRefused != true
   }
 
+  /// Whether it also should own the jobs of its partitions.
+  func ownsJobs(_ hostID: UUID) -> Bool { takesWork(hostID) && !avoided.contains(hostID) }
+
   var disk: Vitals.Disk {
     if case .failed = node.store.admission { return .rejectsWrites }
-    return stalledTicks >= Self.maxStalledTicks ? .stalled : .working
+    return syncs.isStalled ? .stalled : .working
   }
 
-  /// Whether it reaches most members. If not, another node may serve a client better.
-  var hasMajority: Bool {
-    followMembers()
-    return reachesMajority
+  /// Whether it can reach a quorum and is not impaired. If not, another node may serve a client better.
+  var isPreferred: Bool {
+    followQuorum()
+    let hasQuorum = externalStore.map { !$0.lacksQuorum } ?? reachesMajority
+    return hasQuorum && (avoided.isEmpty || !avoided.contains(node.metadata.snapshot.localHostID))
   }
 
   /// For how long some of the services' strong data has had too few live replicas; nil while all of it has a quorum.
   var outageAge: Duration? {
-    followMembers()
-    return quorumLostAt.map { node.world.clock.now - $0 }
+    followQuorum()
+    return outage.age
   }
 
   /// As far as this node knows.
   func ailments(of hostID: UUID) -> [Ailment] {
+    followQuorum()
     let isLocal = hostID == node.metadata.snapshot.localHostID
-    let vitals = node.membership.vitals.vitals(of: hostID)
-    let disk = isLocal ? self.disk : vitals?.disk
+    let vitals = vitals(of: hostID)
     let doubt = node.membership.doubt(about: hostID)
     return Ailment.allCases.filter { ailment in
       switch ailment {
-      case .wrongClock: vitals?.isClockRefused == true
-      case .diskRejectsWrites: disk == .rejectsWrites
-      case .diskStalled: disk == .stalled
+      case .wrongClock: vitals.isClockRefused
+      case .diskRejectsWrites: vitals.disk == .rejectsWrites
+      case .diskStalled: vitals.disk == .stalled
+      case .slowLoop: vitals.isLoopSlow
+      case .logBlocked: vitals.isLogBlocked
+      case .noExternalStore: vitals.lacksExternalStore
       case .oneWay: doubt == .oneWay
       case .flapping: doubt == .flapping
-      case .noMajority: isLocal && !hasMajority
+      case .noMajority: isLocal && !reachesMajority
       }
     }
   }
@@ -101,18 +127,37 @@ final class NodeHealth {
 
   private var liveCount: Int { node.metadata.snapshot.members.count { node.metadata.isAlive($0.hostID) } }
 
-  private func followMembers() {
-    guard haveMembersChanged else { return }
+  private func vitals(of hostID: UUID) -> Vitals {
+    var vitals = node.membership.vitals.vitals(of: hostID) ?? Vitals()
+    if hostID == node.metadata.snapshot.localHostID { describe(in: &vitals) }
+    return vitals
+  }
+
+  /// If most members are impaired, the cause is probably load, and moving that would make it worse.
+  private func chooseAvoided() {
+    let members = node.metadata.snapshot.members
+    let impaired = members.lazy.map(\.hostID).filter { [self] in
+      let vitals = vitals(of: $0)
+      return vitals.disk != .working || vitals.isLoopSlow || vitals.lacksExternalStore
+    }
+    avoided = Set(impaired)
+    if !avoided.isEmpty, 2 * (liveCount - avoided.count) <= members.count { avoided = [] }
+    node.coordinator.avoided = avoided
+  }
+
+  private func followQuorum() {
+    if haveMembersChanged { countMembers() }
+    outage.note(hasQuorum: externalStore.map { !$0.lacksQuorum } ?? hasReplicaQuorum)
+  }
+
+  private func countMembers() {
     haveMembersChanged = false
     let metadata = node.metadata
     let live = liveCount
     reachesMajority = 2 * live > metadata.snapshot.members.count
-    guard live < metadata.snapshot.members.count, let map = metadata.replicaMap(keyspace: ServiceTable.strongKeyspace),
-      Availability.Keyspace(map, isUp: { metadata.isAlive($0.hostID) }).shareWithoutQuorum > 0
-    else {
-      quorumLostAt = nil
-      return
+    hasReplicaQuorum = true
+    if live < metadata.snapshot.members.count, let map = metadata.replicaMap(keyspace: ServiceTable.strongKeyspace) {
+      hasReplicaQuorum = Availability.Keyspace(map, isUp: { metadata.isAlive($0.hostID) }).shareWithoutQuorum == 0
     }
-    quorumLostAt = quorumLostAt ?? node.world.clock.now
   }
 }

@@ -57,9 +57,10 @@ final class NodeHost: ServiceHost {
     availableSession = AvailableSession(
       session: session, clock: world.clock, wholeUntil: { isExternal ? nil : absences.wholeUntil })
     let health = node.health
+    health.externalStore = externalStore?.runner.cluster
     jobRunner = JobRunner(
       world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring || !health.mayRunJobs },
-      owns: { [metadata] in metadata.isFirstReplica($0, among: health.takesWork, isStoreExternal: isExternal) })
+      owns: { [metadata] in metadata.isFirstReplica($0, among: health.ownsJobs, isStoreExternal: isExternal) })
     backupSource = BackupSource(
       tables: node.storedTables, logs: NodeWriteLogs(node.writeLog, store: node.store),
       link: NodeBackupLink(node.peers, spawner: world.spawner), internodeSecret: node.configuration.clusterSecret)
@@ -69,7 +70,7 @@ final class NodeHost: ServiceHost {
   var replicationFactor: Int { max(1, metadata.servicesPlacement(isStoreExternal: isStoreExternal)?.factor ?? 1) }
   var featureLevel: FeatureLevel { metadata.snapshot.level }
   var isStoreExternal: Bool { externalStore != nil }
-  var outageAge: Duration? { isStoreExternal ? nil : node.health.outageAge }
+  var outageAge: Duration? { node.health.outageAge }
   var isServing: Bool { node.isServing }
   var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
   var isRestoring: Bool { metadata.isRestoring }
@@ -104,7 +105,7 @@ final class NodeHost: ServiceHost {
   }
 
   func owns(_ partitionKey: [UInt8]) -> Bool {
-    metadata.isFirstReplica(partitionKey, among: node.health.takesWork, isStoreExternal: isStoreExternal)
+    metadata.isFirstReplica(partitionKey, among: node.health.ownsJobs, isStoreExternal: isStoreExternal)
   }
 
   func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void) {

@@ -43,11 +43,14 @@ final class Readiness {
     let route = Route(
       .get, "/ready", access: .open, importance: .playback, operation: "ready",
       summary: "Tells a load balancer whether to send this node requests.",
-      answers: [(200, "The node is ready."), (503, "The node is starting or about to stop.")],
+      answers: [
+        (200, "The node is ready."), (404, "With ?quorum=1, it answers like /quorum."),
+        (503, "The node is starting or about to stop."),
+      ],
       result: .response(HealthStatus.self)
     ) { _ in self.response }
     // No rate limit or injected fault may take the node out of service.
-    route.shortcut = { _, _ in self.response }
+    route.shortcut = { head, _ in head.target.parameter("quorum") == "1" ? self.quorumResponse : self.response }
     return route
   }
 
@@ -56,7 +59,7 @@ final class Readiness {
     let route = Route(
       .get, "/quorum", access: .open, importance: .playback, operation: "quorum",
       summary: "Tells a load balancer whether to prefer this node to others that are ready.",
-      answers: [(200, "The node is ready, and reaches a majority of the nodes."), (404, "It is not, or does not.")],
+      answers: [(200, "The node is ready and well, and reaches a quorum."), (404, "It is not, or does not.")],
       result: .response(HealthStatus.self)
     ) { _ in self.quorumResponse }
     route.shortcut = { _, _ in self.quorumResponse }
@@ -64,8 +67,8 @@ final class Readiness {
   }
 
   private var quorumResponse: WebResponse {
-    guard obstacle != nil || !node.health.hasMajority else { return response }
-    return Problem(404, "no-quorum", "Prefer another node", obstacle ?? "It does not reach a majority of the nodes.")
+    guard obstacle != nil || !node.health.isPreferred else { return response }
+    return Problem(404, "no-quorum", "Prefer another node", obstacle ?? "It has no quorum, or is unwell.")
       .response
   }
 

@@ -58,7 +58,7 @@ public protocol ServiceHost: AnyObject {
   /// The services' main keyspace's, over all datacenters. With an external store, 3.
   var replicationFactor: Int { get }
   var featureLevel: FeatureLevel { get }
-  /// For how long some strong data has lacked a quorum of live replicas. Nil while none does, or it is external.
+  /// For how long some strong data has lacked a quorum of live replicas. Nil while none does.
   var outageAge: Duration? { get }
   /// False while the node starts, joins or leaves.
   var isServing: Bool { get }

@@ -93,6 +93,12 @@ public final class ExternalCluster {
     return failures.first { !$0.isUnreachable } ?? failures.first ?? .unreachable("no contact point has answered yet")
   }
 
+  /// Whether so many nodes cannot be connected to that some rows may lack a quorum.
+  public var lacksQuorum: Bool {
+    let down = nodes.count { if case .down(.unreachable) = $0.state { true } else { false } }
+    return down >= 2 || (down == 1 && nodes.count <= 2)
+  }
+
   /// Whether the first connections are still being made, so that a request should wait.
   public var isStarting: Bool {
     nodeCounts.isEmpty && world.clock.now - startedAt < Self.startPatience

@@ -39,9 +39,13 @@ extension RequestCoordinator {
         parts: parts(mutations, map), requirement: asked.now, next: asked.next, consistency: request.consistency)
       obstacle = obstacle ?? failure
     }
-    let holders = BatchHolders.choose(
-      members: members, local: topology.localHostID, isAlive: topology.isAlive,
-      isAny: request.consistency == .any, random: request.id.high ^ request.id.low)
+    func choose(without excluded: Set<UUID>) -> [UUID] {
+      BatchHolders.choose(
+        members: members, local: topology.localHostID, isAlive: { topology.isAlive($0) && !excluded.contains($0) },
+        isAny: request.consistency == .any, random: request.id.high ^ request.id.low)
+    }
+    var holders = choose(without: avoided)
+    if holders.isEmpty { holders = choose(without: []) }
     // Cassandra looks for holders first.
     if holders.isEmpty { obstacle = BatchHolders.none }
     if let obstacle {

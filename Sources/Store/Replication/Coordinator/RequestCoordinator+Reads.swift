@@ -68,6 +68,9 @@ extension RequestCoordinator {
     if request.trace != nil { tracedCount += 1 }
     if request.asksAll { fetchCount += 1 }
     var replicas = nearestFirst(map, indices, local: local)
+    if !avoided.isEmpty {
+      replicas = replicas.filter { !avoided.contains($0.hostID) } + replicas.filter { avoided.contains($0.hostID) }
+    }
     if !behind.isEmpty, requirement.total == 1 {
       replicas = replicas.filter { !behind.contains($0.hostID) } + replicas.filter { behind.contains($0.hostID) }
     }

@@ -85,6 +85,8 @@ public final class RequestCoordinator {
   public var timestamps: Timestamps
   /// Replicas that are known to have missed writes. A read that needs one answer asks them last.
   public var behind: Set<UUID> = []
+  /// Members that are up but unwell. They get all writes, and are the last choice for anything else.
+  public var avoided: Set<UUID> = []
   /// By partition, while something waits there.
   var serialLines: [PaxosPlace: SerialLine] = [:]
   var lastDecisions = BoundedCache<PaxosPlace, LastDecision>(capacity: 8192)

@@ -129,7 +129,7 @@ extension RequestCoordinator {
     var home: ReplicaState?
     for writer in map.writers(of: token) where writer.isNow {
       let replica = state(map, writer.member)
-      guard replica.isAlive else { continue }
+      guard replica.isAlive, !avoided.contains(replica.hostID) else { continue }
       if replica.datacenter == local {
         home = replica
         break

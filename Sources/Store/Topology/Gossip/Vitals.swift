@@ -70,8 +70,11 @@ public struct Vitals: Equatable, Sendable {
   public var endpoints = Endpoints()
   /// Since 1970; 0 if it has not crashed. It needs `FeatureGate.crashNotices`.
   public var lastCrashSeconds: Int64 = 0
-  /// It needs `FeatureGate.diskNotices`.
+  /// These four need `FeatureGate.diskNotices`.
   public var disk = Disk.working
+  public var isLoopSlow = false
+  public var isLogBlocked = false
+  public var lacksExternalStore = false
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -91,13 +94,14 @@ extension Vitals: ByteCodable {
     for seconds in [recovery.repairedSeconds, recovery.hintSeconds, recovery.batchSeconds] { writer.seconds(seconds) }
     writer.varint(recovery.loss)
     writer.varint(recovery.acknowledgedLoss)
-    let hasNotices = lastCrashSeconds != 0 || disk != .working
+    let hasNotices = lastCrashSeconds != 0 || disk != .working || isLoopSlow || isLogBlocked || lacksExternalStore
     guard endpoints != Endpoints() || hasNotices else { return }
     writer.lengthPrefixed(endpoints.driverAddress)
     writer.uint16(endpoints.mediaPort)
     guard hasNotices else { return }
     writer.seconds(lastCrashSeconds)
     writer.uint8(disk.rawValue)
+    for flag in [isLoopSlow, isLogBlocked, lacksExternalStore] { writer.flag(flag) }
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -120,5 +124,8 @@ extension Vitals: ByteCodable {
     if reader.isAtEnd { return }
     lastCrashSeconds = try reader.seconds()
     disk = Disk(rawValue: try reader.uint8()) ?? .rejectsWrites
+    isLoopSlow = try reader.flag()
+    isLogBlocked = try reader.flag()
+    lacksExternalStore = try reader.flag()
   }
 }
