@@ -123,6 +123,10 @@ final class Assembly {
     }
     backup = try BackupService(host: host, stores: outside.backupStores)
     billing = try BillingService.make(host: host, machine: outside.machine, post: post, brand: brand)
+    if host.settings[PlaybackSettings.self].outageGraceSeconds > 0 {
+      host.rememberForOutages(
+        AccountStore.tables + StreamLeases.tables + ProfileTable.tables + [UserTable.table, LicenceTable.table])
+    }
   }
 
   var authorization: Authorization {

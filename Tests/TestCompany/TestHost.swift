@@ -61,5 +61,6 @@ public final class TestHost: ServiceHost {
   public func mediaOrigin(at address: String) -> String? { nil }
   public func isInStep(for feature: FeatureGate) -> Bool { true }
   public func owns(_ partitionKey: [UInt8]) -> Bool { true }
+  public func rememberForOutages(_ tables: [ServiceTable]) {}
   public func watch(_ tables: [ServiceTable], except service: String, tell: @escaping ([UInt8]) -> Void) {}
 }

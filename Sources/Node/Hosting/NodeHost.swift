@@ -29,6 +29,7 @@ final class NodeHost: ServiceHost {
   let externalStore: ExternalStoreService?
   private unowned let node: Node
   private let metadata: Metadata
+  private let lastKnownRows: LastKnownRows?
   private let tables: [ServiceTable]
   /// Set once, before anything runs.
   var assembled: (services: [any Service], api: Dispatcher)?
@@ -46,7 +47,10 @@ final class NodeHost: ServiceHost {
       store: store, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
     let reads = SharedReads(
       store: scans, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
-    session = Session(runner: reads, principal: .service("node"))
+    lastKnownRows = externalStore.map { _ in
+      LastKnownRows(store: reads, metadata: node.metadata, peers: node.peers, clock: node.world.clock)
+    }
+    session = Session(runner: (lastKnownRows as (any StatementRunner)?) ?? reads, principal: .service("node"))
     metadata = node.metadata
     secrets = SecretRing(node.configuration.tokenSecret)
     readingAccess = NodeRoutes.reading(at: node.configuration.listen.admin)
@@ -113,6 +117,8 @@ final class NodeHost: ServiceHost {
     guard let externalStore else { return node.engine.watch(names, except: .service(service), tell: tell) }
     externalStore.runner.watch(names, except: .service(service), tell: tell)
   }
+
+  func rememberForOutages(_ tables: [ServiceTable]) { lastKnownRows?.tables = Set(tables.map(\.qualifiedName)) }
 
   var services: [any Service] { made.services }
   var apiDispatcher: Dispatcher { made.api }

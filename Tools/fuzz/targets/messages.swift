@@ -51,6 +51,7 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .pushSchema: readSchema(payload)
   case .relaySchema: if let push = value(RelayedPush.self, in: payload) { readSchema(push.cluster.bytes) }
   case .shareRead: _ = checked(SharedReadRequest.self, in: payload)
+  case .recallRows: _ = checked(RecallRequest.self, in: payload)
   case .sharePage: _ = checked(SharedPageRequest.self, in: payload)
   case .orderSchema: changeSchema(payload)
   // Behind the id of the log.

@@ -9,6 +9,7 @@ import Ledger
 import Payments
 import Sessions
 import Viewers
+import Web
 import World
 
 /// Loop-bound.

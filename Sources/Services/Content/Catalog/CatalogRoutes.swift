@@ -3,6 +3,7 @@
 import Base
 import HTTP
 import Search
+import Sessions
 import Titles
 import Viewers
 import Web
@@ -104,7 +105,8 @@ extension CatalogService: Service {
   /// An SVG of the title's name, year and genre.
   /// - Throws: 404 for a title that is not live.
   public func drawnPoster(of id: String) async throws -> WebResponse {
-    guard let title = try await title(holding: id), title.isLive(atMilliseconds: world.clock.wallMilliseconds) else {
+    guard let title = try await shownTitle(holding: id), title.isLive(atMilliseconds: world.clock.wallMilliseconds)
+    else {
       throw Shelf.noTitle
     }
     let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
@@ -115,10 +117,14 @@ extension CatalogService: Service {
     let language = try request.query.optional("language")?.text() ?? request.profile.language
     let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(TitlePage.fieldNames) }
     var page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
-    let found = try await store.session.execute(Marks.reads(request.profile.id))
-    let marks = try Marks(list: found[0], marks: found[1])
-    page.isOnMyList = marks.list.contains { $0.videoID == page.title.id }
-    page.thumb = marks.thumbs[page.title.id]
+    do {
+      let found = try await store.session.execute(Marks.reads(request.profile.id))
+      let marks = try Marks(list: found[0], marks: found[1])
+      page.isOnMyList = marks.list.contains { $0.videoID == page.title.id }
+      page.thumb = marks.thumbs[page.title.id]
+    } catch let failure as QueryFailure where failure.saysReplicasAreDown {
+      // The page is shown without them.
+    }
     return .object(page.apiMembers.filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 

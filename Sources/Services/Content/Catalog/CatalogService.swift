@@ -70,18 +70,36 @@ public final class CatalogService: TitleSource {
 
   // MARK: Viewers
 
+  /// As `title(holding:)`. While no replica is up, it comes from the shelf and has no synopsis.
+  func shownTitle(holding id: String) async throws -> Title? {
+    try await orFromShelf(shelf[shelf.series(of: id) ?? id]?.card?.title) { try await title(holding: id) }
+  }
+
+  private func orFromShelf<Value>(_ known: @autoclosure () -> Value, _ read: () async throws -> Value) async throws
+    -> Value
+  {
+    do { return try await read() } catch let failure as QueryFailure where failure.saysReplicasAreDown && shelf.isWhole
+    {
+      return known()
+    }
+  }
+
   /// Everything about a title; for an episode about its series.
   /// - Throws: 404 where it is not live or not for the profile, `LicenceRefusal` where it is not shown to the viewer.
   func page(_ id: String, for viewer: Viewer, language: String?) async throws -> TitlePage {
     let now = world.clock.wallMilliseconds
-    guard var title = try await title(holding: id), title.isLive(atMilliseconds: now), title.suits(viewer) else {
+    guard var title = try await shownTitle(holding: id), title.isLive(atMilliseconds: now), title.suits(viewer) else {
       throw Shelf.noTitle
     }
-    if let refusal = try await store.rights([title.id])[0].refusal(of: viewer, nowMilliseconds: now) { throw refusal }
+    let rights = try await orFromShelf(shelf[title.id]?.rights) { try await store.rights([title.id])[0] }
+    if let refusal = rights?.refusal(of: viewer, nowMilliseconds: now) { throw refusal }
     // A series has too many episodes to ask the store about each.
-    let available =
-      title.episodes.isEmpty
-      ? Set(try await store.encoded([id]).keys) : Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
+    var available = Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
+    if title.episodes.isEmpty,
+      try await orFromShelf(shelf[id]?.isEncoded == true, { try await !store.encoded([id]).isEmpty })
+    {
+      available = [id]
+    }
     let text = title.text(in: language)
     (title.title, title.synopsis, title.artwork["poster"]) = (text.title, text.synopsis, title.poster)
     title.rating = title.ratings[viewer.region] ?? title.rating

@@ -70,6 +70,7 @@ public final class StreamLeases {
 
   /// Tells media servers of a renewal without a quorum. At worst it keeps a slot from being given away.
   func publishToOneReplica(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) {
+    try session.remember("held_until", milliseconds: until, asResultOf: SimpleStatement(Self.select, [.uuid(id)]))
     _ = try await session.atOneReplica(Self.statement(id, until: until, keptSeconds: keptSeconds))
   }
 

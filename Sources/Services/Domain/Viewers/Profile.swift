@@ -62,7 +62,14 @@ public final class ProfileReader: ProfileAuthorizer {
   public func profile(_ id: UUID, of account: Account, _ lookup: ProfileLookup, now: Instant) async throws
     -> any AuthorizedProfile
   {
-    guard lookup == .remembered else { return try await read(id, of: account, lookup) }
+    guard lookup == .remembered else {
+      do { return try await read(id, of: account, lookup) } catch let failure as QueryFailure
+        where lookup == .withEpoch && failure.saysReplicasAreDown
+      {
+        // The epoch has other replicas than the account, and a home page can be made without it.
+        return try await read(id, of: account, .withAccount)
+      }
+    }
     if let known = remembered.get(id), known.by == account, now < known.until { return known.profile }
     let profile = try await read(id, of: account, lookup)
     remembered.set(id, (profile, account, now + Self.maxAge))

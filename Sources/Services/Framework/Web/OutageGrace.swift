@@ -1,5 +1,5 @@
 // The one rule for going on without a quorum: what was already granted continues for a time, judged by what one replica
-// knows. Only replicas that gossip reports as down count. A timeout never does, because a client could cause one.
+// knows. Only replicas that are known to be down count. A timeout never does, because a client could cause one.
 
 import Sessions
 
@@ -23,7 +23,7 @@ public struct OutageGrace {
     -> Value
   {
     do { return try await strong() } catch let failure as QueryFailure {
-      guard case .request(.unavailable) = failure, let age = outageAge(), age < period,
+      guard failure.saysReplicasAreDown, let age = outageAge(), age < period,
         let value = try await lastKnown()
       else { throw failure }
       return value

@@ -77,6 +77,8 @@ public protocol ServiceHost: AnyObject {
   func owns(_ partitionKey: [UInt8]) -> Bool
   /// Reports the partition key of each write to these tables through this node. A node has one watcher.
   func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void)
+  /// Keeps these tables readable at ONE while an external store is down, as far as nodes have read them before.
+  func rememberForOutages(_ tables: [ServiceTable])
 
   /// All services. Not available to their initialisers.
   var services: [any Service] { get }

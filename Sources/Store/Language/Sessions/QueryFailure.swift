@@ -75,6 +75,16 @@ extension QueryFailure {
     }
   }
 
+  public static let externalStoreIsUnreachable = "the external store cannot be reached"
+
+  /// Replicas are known to be down. Unlike a timeout, no client can cause that.
+  public var saysReplicasAreDown: Bool {
+    switch self {
+    case .request(.unavailable), .request(.externalStore(Self.externalStoreIsUnreachable)): true
+    default: false
+    }
+  }
+
   /// What any client may be told, if an external store is at fault.
   public var externalCause: String? {
     switch self {

@@ -50,17 +50,20 @@ public protocol StatementRunner: AnyObject {
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void)
   var isStoreExternal: Bool { get }
+  /// Says what a read would find, if a write had not lacked all replicas. Only `LastKnownRows` keeps it.
+  func remember(_ rows: Rows, asResultOf statement: SimpleStatement)
 }
 
 extension StatementRunner {
   public var isStoreExternal: Bool { false }
+  public func remember(_ rows: Rows, asResultOf statement: SimpleStatement) {}
 }
 
 /// Loop-bound. Names in statements are qualified, or resolved against `keyspace`.
 ///
 /// Statements are prepared on first use and kept, so write them with markers and constant text.
 public final class Session {
-  private let runner: any StatementRunner
+  let runner: any StatementRunner
   private let principal: Principal
   private let sharing: Sharing?
 

@@ -61,6 +61,14 @@ public final class StrongSession {
     return try await session.execute(statement.text, statement.values, consistency: .one)
   }
 
+  /// Has `atOneReplica` find one timestamp while an external store is down.
+  public func remember(_ column: String, milliseconds: Int64, asResultOf statement: SimpleStatement)
+    throws(QueryFailure)
+  {
+    let column = ResultColumn(keyspace: "", table: "", name: column, type: .timestamp)
+    session.runner.remember(try Rows(columns: [column], rows: [[.timestamp(milliseconds)]]), asResultOf: statement)
+  }
+
   /// The same as `readCommitted`, but nil while an upgrade has not added the table.
   public func readCommittedIfCreated(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows? {
     do throws(QueryFailure) { return try await readCommitted(statement) } catch {

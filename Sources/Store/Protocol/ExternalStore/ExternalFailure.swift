@@ -20,7 +20,7 @@ public enum ExternalFailure: Equatable, Sendable {
   /// It names no address and no user.
   var cause: String {
     switch self {
-    case .unreachable: "the external store cannot be reached"
+    case .unreachable: QueryFailure.externalStoreIsUnreachable
     case .credentials: "the external store refuses this node's credentials"
     case .lacksFeature(let name, _): "the external store does not support \(name)"
     case .noSuchDatacenter: "the external store has no node in the configured datacenter"

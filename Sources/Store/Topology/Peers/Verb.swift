@@ -55,6 +55,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case shareRead = 60
   /// A page of a scan that starting nodes share (`SharedScans`).
   case sharePage = 62
+  /// Asks for the last result of a read, while an external store is down (`LastKnownRows`).
+  case recallRows = 63
 
   // Membership
   case gossip = 7
@@ -122,6 +124,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
     case .figures: FeatureGate.clusterFigures.level
     case .backupRequest: FeatureGate.backupHistories.level
     case .shareRead, .sharePage: FeatureGate.sharedReads.level
+    case .recallRows: FeatureGate.outageGrace.level
     case .relaySchema: FeatureGate.schemaRelay.level
     }
   }

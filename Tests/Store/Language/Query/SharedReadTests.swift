@@ -46,18 +46,10 @@ private final class SharingBed {
       Member(hostID: UUID(random: $0, $0), address: "127.0.0.\($0)", datacenter: "d", rack: "r", tokens: [Int64($0)])
     }
     for (number, member) in zip(1...count, members) {
-      let world = net.world(address: member.address, seed: number)
-      let cluster = ClusterMetadata(epoch: 1, schema: Schema(keyspaces: [:]), level: level)
-      let metadata = Metadata(
-        snapshot: ClusterSnapshot(clusterName: "c", localHostID: member.hostID, cluster: cluster, members: members))
-      let hello = Hello(clusterName: "c", hostID: member.hostID, epoch: 1, address: member.address, port: 7000)
-      let peers = Peers(world: world, identity: hello, owner: .nobody)
-      peers.level = level
-      try peers.listen(Endpoint(member.address, 7000))
-      for other in members {
-        metadata.setAlive(other.hostID, true)
-        peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID)
-      }
+      let node = try ConnectedNode(member, of: members, on: net, level: level)
+      let world = node.world
+      let metadata = node.metadata
+      let peers = node.peers
       let scans = SharedScans(
         store: store, isStoreExternal: external.contains(number), metadata: metadata, peers: peers, world: world)
       let reads = SharedReads(
