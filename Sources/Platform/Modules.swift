@@ -53,6 +53,7 @@ struct Module {
       Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
+      Module(OutageStartService.self) { $0.outageStarts },
       Module(EncodingService.self) { $0.encoding },
       Module(CatalogService.self) { $0.catalog },
       Module(CatalogFileService.self) {
@@ -169,7 +170,9 @@ final class Assembly {
     return Streams(
       store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing,
       takeDowns: takeDowns,
-      addresses: addresses, grace: grace, clock: world.clock)
+      addresses: addresses, grace: grace,
+      outageStarts: host.settings[PlaybackSettings.self].allowsOutageStarts ? OutageStarts(session: session) : nil,
+      clock: world.clock)
   }()
 
   private lazy var streamChecks = StreamChecks(streams: streams, clock: world.clock)
@@ -269,12 +272,15 @@ final class Assembly {
     files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
     logger: host.log, takeStill: artwork.take)
 
+  fileprivate lazy var outageStarts = OutageStartService(
+    host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing, shelf: shelf)
+
   fileprivate var playback: PlaybackService {
     PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
       plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode,
-      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog)
+      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts)
   }
 
   fileprivate var delivery: DeliveryService {

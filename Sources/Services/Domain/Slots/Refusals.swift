@@ -17,6 +17,8 @@ enum StreamRefusal: ProblemConvertible, Equatable {
   case budgetSpent
   /// The request came late, and would end a stream that its device has begun since.
   case superseded
+  /// It was begun without a quorum, which is back.
+  case unconfirmed
 
   var problem: Problem {
     switch self {
@@ -28,6 +30,8 @@ enum StreamRefusal: ProblemConvertible, Equatable {
     case .ended: Problem(409, "stream-ended", "The stream has ended", "Request a new manifest.")
     case .planChanged:
       Problem(409, "plan-changed", "The plan was downgraded", "Request a new manifest.")
+    // Players answer this type with a new manifest request, and go on where they were.
+    case .unconfirmed: Problem(409, "plan-changed", "The plan must be checked again", "Request a new manifest.")
     case .signedOut: .signedOut
     case .superseded:
       Problem(

@@ -64,7 +64,9 @@ public final class StreamChecks: StreamAuthority {
 
   private func renewProvisionally(_ check: StreamCheck, of userID: UUID) async throws -> StreamAllowance? {
     let now = nowSeconds
-    guard var budget = try await streams.lastKnown(check.streamID, of: userID)?.budget else { return nil }
+    guard var budget = try await streams.provisional.stream(check.streamID, of: userID)?.stream.budget else {
+      return nil
+    }
     let granted = provisionalBytes.get(check.streamID) ?? 0
     budget.bytes -= granted
     guard check.bytes < budget.bytes, now < budget.endsAtMilliseconds / 1000 else { return nil }

@@ -32,7 +32,6 @@ struct CheckedStream {
 public final class Streams: StreamSlots {
   /// A player renews each 20 s; who does not is gone within a minute.
   static let leaseMilliseconds: Int64 = 45_000
-  private static let lateMilliseconds: Int64 = 2_000
   /// As many as an account has devices.
   private static let maxPausedStreams = 30
 
@@ -44,6 +43,7 @@ public final class Streams: StreamSlots {
   private let takeDowns: TakeDowns
   let addresses: MediaAddresses
   let grace: OutageGrace
+  public let provisional: ProvisionalStreams
   private let clock: any Clock
   /// Streams that fell silent and lost their place while their addresses were still good. Their players have crashed,
   /// or are cut off and play on beyond the limit: no node can tell which.
@@ -52,7 +52,7 @@ public final class Streams: StreamSlots {
   public init(
     store: AccountStore, leases: StreamLeases, watched: WatchedStreams, session: StrongSession,
     seller: (any PlanSeller)?, takeDowns: TakeDowns,
-    addresses: MediaAddresses, grace: OutageGrace, clock: any Clock
+    addresses: MediaAddresses, grace: OutageGrace, outageStarts: OutageStarts?, clock: any Clock
   ) {
     self.store = store
     self.leases = leases
@@ -63,6 +63,9 @@ public final class Streams: StreamSlots {
     self.addresses = addresses
     self.grace = grace
     self.clock = clock
+    provisional = ProvisionalStreams(
+      store: store, leases: leases, session: session, seller: seller, takeDowns: takeDowns, starts: outageStarts,
+      clock: clock)
   }
 
   /// Sorts streams by whether they hold their slots. The silent ones come with the real ends of their leases.
@@ -111,7 +114,7 @@ public final class Streams: StreamSlots {
     try await store.change(userID) { record in
       try record.check(stream.sessionID)
       if record.streams.contains(where: { $0.id == stream.id }) { return ((), []) }
-      if record.streams.contains(where: { $0.isSameDevice(as: stream) && isLate(stream, after: $0) }) {
+      if record.streams.contains(where: { stream.isLate(after: $0, by: clock) }) {
         throw StreamRefusal.superseded
       }
       // A device plays one thing at a time: the next takes the place of the last.
@@ -129,22 +132,15 @@ public final class Streams: StreamSlots {
     surplus += displaced
   }
 
-  /// A request that has waited in a socket looks new, but its client has hung up. One that was held up later has an
-  /// older ID than its retry, by more than nodes' clocks differ.
-  private func isLate(_ stream: PlayingStream, after other: PlayingStream) -> Bool {
-    if RequestContext.current?.hasClientLeft == true { return true }
-    guard let own = TimeUUIDs.milliseconds(of: stream.id), let others = TimeUUIDs.milliseconds(of: other.id) else {
-      return false
-    }
-    return own + Self.lateMilliseconds < others && others <= clock.wallMilliseconds
-  }
-
   /// Renews a stream's slot and its media URLs.
   /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
   /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
   public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
     try await grace.run {
-      try await renewAtQuorum(id, of: account, lease: lease)
+      do { return try await renewAtQuorum(id, of: account, lease: lease) } catch StreamRefusal.ended {
+        let isUnconfirmed = await provisional.isUnconfirmed(id, of: account.userID, lease: lease)
+        throw isUnconfirmed ? StreamRefusal.unconfirmed : StreamRefusal.ended
+      }
     } orElse: {
       try await renewProvisionally(id, of: account)
     }
@@ -153,28 +149,16 @@ public final class Streams: StreamSlots {
   /// The lease that it returns is not extended, so the first renewal after the outage checks the account again.
   private func renewProvisionally(_ id: UUID, of account: Account) async throws -> StreamRenewal? {
     let began = clock.wallMilliseconds
-    guard let stream = try await lastKnown(id, of: account.userID), stream.sessionID == account.sessionID,
+    guard let (stream, hasSlot) = try await provisional.stream(id, of: account.userID),
+      stream.sessionID == account.sessionID,
       stream.budget == nil
     else { return nil }
     // A player that uses the new pass does not need this.
     try? await leases.publishToOneReplica(id, until: began + Self.leaseMilliseconds, keptSeconds: leaseRowSeconds)
-    var provisional = renewal(of: CheckedStream(stream: stream, isPlanLarger: false), beganAt: began / 1000)
-    provisional.isProvisional = true
-    return provisional
-  }
-
-  /// A stream that may go on by what one replica knows.
-  /// - Throws: if its title is known to be taken down, or its plan to be gone or smaller.
-  func lastKnown(_ id: UUID, of userID: UUID) async throws -> PlayingStream? {
-    let all = try await store.lastKnown(userID).streams
-    guard !isTooOld(id), let stream = all.first(where: { $0.id == id }) else { return nil }
-    // A paused stream stays in the account after a later one has taken its slot.
-    let later = all.count { $0.heldUntilMilliseconds > stream.heldUntilMilliseconds }
-    if stream.budget != nil, later >= (stream.plan?.limits.maxStreams ?? 1) { return nil }
-    try await takeDowns.checkLastKnown(stream.videoID)
-    let cell = seller == nil ? nil : try await PlanCell(userID, session, reading: .lastKnown, seller: seller)
-    guard try await stream.compared(with: cell) != .smaller else { throw StreamRefusal.planChanged }
-    return stream
+    var renewed = renewal(of: CheckedStream(stream: stream, isPlanLarger: false), beganAt: began / 1000)
+    renewed.isProvisional = true
+    if !hasSlot { renewed.lease = ProvisionalStreams.unconfirmedLease }
+    return renewed
   }
 
   private func renewAtQuorum(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
@@ -213,7 +197,7 @@ public final class Streams: StreamSlots {
   private func extend(_ known: CheckedStream) async throws -> CheckedStream? {
     let id = known.stream.id
     let until = clock.wallMilliseconds + Self.leaseMilliseconds
-    guard !isTooOld(id) else { return nil }
+    guard !PlayingStream.isTooOld(id, by: clock) else { return nil }
     try await takeDowns.check(known.stream.videoID)
     let end = known.stream.heldUntilMilliseconds
     guard try await leases.extend(id, endingAt: end, until: until, keptSeconds: leaseRowSeconds) else { return nil }
@@ -231,11 +215,6 @@ public final class Streams: StreamSlots {
     return CheckedStream(stream: stream, isPlanLarger: try await stream.compared(with: cell) == .larger)
   }
 
-  private func isTooOld(_ id: UUID) -> Bool {
-    guard let began = TimeUUIDs.milliseconds(of: id) else { return false }
-    return began + StreamBudget.maxLifetimeSeconds * 1000 < clock.wallMilliseconds
-  }
-
   private func planCell(of userID: UUID) async throws -> PlanCell {
     try await PlanCell(userID, session, reading: .committed, seller: seller)
   }
@@ -244,7 +223,7 @@ public final class Streams: StreamSlots {
     _ id: UUID, of userID: UUID, sessionID: UUID?, on cell: PlanCell?, lease: String?
   ) async throws -> PlayingStream {
     let now = clock.wallMilliseconds
-    guard !isTooOld(id) else { throw StreamRefusal.ended }
+    guard !PlayingStream.isTooOld(id, by: clock) else { throw StreamRefusal.ended }
     let until = now + Self.leaseMilliseconds
     var isTitleChecked = false
     // Whatever is in doubt is decided below, which also names the reason for a refusal.
@@ -311,25 +290,4 @@ public final class Streams: StreamSlots {
   public func playing(_ userID: UUID) async throws(QueryFailure) -> [PlayingStream] {
     try await sort(store.read(userID).streams).live
   }
-}
-
-extension PlayingStream {
-  /// Whether it is metered, and has time and bytes left.
-  fileprivate func canResume(atMilliseconds now: Int64) -> Bool {
-    budget.map { $0.bytes > 0 && now < $0.endsAtMilliseconds } ?? false
-  }
-
-  /// Reads nothing while the account's plan is the stream's.
-  fileprivate func compared(with cell: PlanCell?) async throws -> PlanChange {
-    guard let plan, let current = try await cell?.entitlement(known: plan), current != plan else { return .same }
-    guard current.limits.coversStreams(of: plan.limits) else { return .smaller }
-    return plan.limits.coversStreams(of: current.limits) ? .equivalent(current) : .larger
-  }
-}
-
-/// The account's plan, compared with the one that a stream began with.
-private enum PlanChange: Equatable {
-  case same, larger, smaller
-  /// Another plan, which allows the same streams.
-  case equivalent(Entitlement)
 }

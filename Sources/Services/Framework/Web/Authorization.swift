@@ -124,7 +124,7 @@ public final class Authorization {
     guard let userID = bearer.account?.userID else {
       return try await checkStaff(bearer, version: sessionID, for: route)
     }
-    if bearer.isLimited, route.access == .account || route.grantsTitle {
+    if bearer.isLimited, route.access == .account || route.refusesLimitedTokens {
       // While the outage lasts this fails with 503. Afterwards, the 401 makes the client refresh.
       if try await isSignedIn(userID, sessionID) {
         throw Self.unauthorized("This token was issued during an outage. Refresh it.", error: "invalid_token")

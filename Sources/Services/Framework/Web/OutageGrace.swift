@@ -29,4 +29,11 @@ public struct OutageGrace {
       return value
     }
   }
+
+  /// For `run`'s `lastKnown`: repeats code that reads strongly, but from one replica. It must cache nothing.
+  public func readingLastKnown<Value>(_ body: () async throws -> Value) async rethrows -> Value {
+    RequestContext.current?.readsLastKnown = true
+    defer { RequestContext.current?.readsLastKnown = false }
+    return try await body()
+  }
 }

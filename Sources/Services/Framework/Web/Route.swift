@@ -187,12 +187,13 @@ public final class Route {
   }
 
   /// Marks a route that begins a stream, or begins or renews a download.
-  public func grantingTitle() -> Route {
-    grantsTitle = true
+  /// - Parameter needsQuorum: if not, it takes limited tokens too, and must check their sessions itself.
+  public func grantingTitle(needsQuorum: Bool = true) -> Route {
+    refusesLimitedTokens = needsQuorum
     return self
   }
 
-  private(set) var grantsTitle = false
+  private(set) var refusesLimitedTokens = false
 
   /// Whether it answers with a file.
   var isBinary: Bool { if case .binary = result { true } else { false } }

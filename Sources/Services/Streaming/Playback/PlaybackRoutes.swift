@@ -61,7 +61,7 @@ extension PlaybackService: Service {
           stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive)
         if stream.keepAlive == .media { self.recordGrant(of: manifest, to: client) }
         return WebResponse(manifest)
-      }.grantingTitle(),
+      }.grantingTitle(needsQuorum: outageStarts == nil),
       Route(
         .get, "/api/v1/videos", access: .content, importance: .browsing, operation: "videos",
         summary: "Lists published titles, 100 per page.",

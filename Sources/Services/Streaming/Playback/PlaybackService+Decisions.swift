@@ -25,6 +25,13 @@ public struct PlaybackDecision: APIListItem {
     field("why", &why)
   }
 
+  /// For a decision of the last three days. The text expires before its row, and brings back none that was erased.
+  static func explain(_ sessionID: UUID, of userID: UUID, why: String) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.playback_decisions USING TTL 7500000 SET why = ?"
+        + " WHERE user_id = ? AND playback_session_id = ? IF EXISTS", [.text(why), .uuid(userID), .uuid(sessionID)])
+  }
+
   /// Among an account's last 500 requests to play or download.
   public static func allowedVideoIDs(of userID: UUID) -> TableRead<[String]> {
     TableRead("SELECT video_id, refusal FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)]) {

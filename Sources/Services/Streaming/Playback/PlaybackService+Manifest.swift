@@ -6,6 +6,7 @@ import AccountRecords
 import Base
 import Media
 import Sessions
+import Slots
 import Titles
 import Viewers
 import Web
@@ -27,17 +28,31 @@ extension PlaybackService {
     _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account,
     keepAlive: KeepAlive = .heartbeat
   ) async throws -> Manifest {
-    try await recording(request.videoID, sessionID, for: client.profile) {
-      let grant = try await facts(request, for: client).decide()
-      var manifest = try manifest(of: grant, request, sessionID, for: client, isMetered: keepAlive == .media)
-      if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
+    func stream(of grant: PlaybackGrant, budget: StreamBudget? = nil) -> PlayingStream {
       var stream = PlayingStream(
         id: sessionID, sessionID: account.sessionID, device: request.device.esn ?? request.device.type,
         videoID: grant.feature.playedID)
       stream.plan = grant.plan
-      stream.budget = manifest.budget
-      try await streams.begin(stream, of: account.userID, limit: grant.plan.limits.maxStreams)
+      stream.budget = budget
+      return stream
+    }
+    func beginAtQuorum() async throws -> Manifest {
+      let grant = try await facts(request, for: client).decide()
+      var manifest = try manifest(of: grant, request, sessionID, for: client, isMetered: keepAlive == .media)
+      if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
+      try await streams.begin(
+        stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams)
       return manifest
+    }
+    return try await recording(request.videoID, sessionID, for: client.profile) {
+      guard let outageStarts, keepAlive == .heartbeat else { return try await beginAtQuorum() }
+      return try await outageStarts.grace.run(beginAtQuorum) {
+        let facts = try await outageStarts.grace.readingLastKnown { try await self.facts(request, for: client) }
+        let grant = try facts.decide()
+        let manifest = try self.manifest(of: grant, request, sessionID, for: client)
+        let start = OutageStart(userID: account.userID, stream: stream(of: grant), country: facts.addressCountry)
+        return try await outageStarts.streams.begin(start, limit: grant.plan.limits.maxStreams) ? manifest : nil
+      }
     }
   }
 

@@ -30,6 +30,8 @@ public final class PlaybackService {
   let recorder: (any PlaybackRecorder)?
   let seller: (any PlanSeller)?
   let edgeDirectory: (any EdgeDirectory)?
+  /// Nil unless streams may begin without a quorum.
+  let outageStarts: OutageStartService?
   let epochs: ProfileEpochs
   private let hasBucket: Bool
   /// The titles that positions were reported in lately, by what the reports call them.
@@ -51,8 +53,10 @@ public final class PlaybackService {
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
     downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
     edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?,
-    featureLevel: @escaping () -> FeatureLevel, recorder: (any PlaybackRecorder)? = nil
+    featureLevel: @escaping () -> FeatureLevel, recorder: (any PlaybackRecorder)? = nil,
+    outageStarts: OutageStartService? = nil
   ) {
+    self.outageStarts = outageStarts?.isEnabled == true ? outageStarts : nil
     self.recorder = recorder
     edgeDirectory = edges
     self.session = session

@@ -5,6 +5,7 @@ import Web
 public struct PlaybackSettings: SettingsGroup {
   public var mediaPassSeconds = 600
   public var outageGraceSeconds = 14_400
+  public var allowsOutageStarts = false
 
   public init() {}
 
@@ -16,6 +17,9 @@ public struct PlaybackSettings: SettingsGroup {
       SettingKey(
         section: "limits", name: "outage_grace_s", kind: .integer(\.outageGraceSeconds, 0...86_400),
         comment: "How many seconds running streams and signed-in devices go on without a quorum. 0 turns that off."),
+      SettingKey(
+        section: "limits", name: "outage_starts", kind: .flag(\.allowsOutageStarts),
+        comment: "Whether new streams may begin during that time, from the last known plan and rights."),
     ]
   }
 }

@@ -52,6 +52,8 @@ public final class RequestContext {
   public var subject: String?
   /// The client has closed its side of the connection, so it has probably given up.
   public var hasClientLeft = false
+  /// While it is set, `StrongSession` reads from one replica. Only `OutageGrace` sets it.
+  public var readsLastKnown = false
   /// Nil where the answer is made of nothing stored.
   public private(set) var servedLevel: ServedLevel?
 

@@ -35,6 +35,7 @@ public final class StrongSession {
   /// Reads rows of one partition as the last decided change left them.
   /// - Throws: `request` where no quorum answers.
   public func read(_ text: String, _ values: [CQLValue] = []) async throws(QueryFailure) -> Rows {
+    if RequestContext.current?.readsLastKnown == true { return try await atOneReplica(SimpleStatement(text, values)) }
     let rows = try await session.execute(text, values, consistency: .serial)
     RequestContext.current?.served(at: .strong)
     return rows

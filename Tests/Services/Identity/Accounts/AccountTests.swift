@@ -77,7 +77,8 @@ final class AccountBed {
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
       watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
       takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
-      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace, clock: clock)
+      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
+      outageStarts: OutageStarts(session: available), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))

@@ -101,6 +101,27 @@ final class OutageRunner: StatementRunner {
     #expect(try bed.refresh(retried).status == 200)
   }
 
+  @Test func aStartWithoutAQuorumKeepsToTheLimitAndIsAskedForAgain() throws {
+    let sessionID = try #require(phone.json?["session_id"]?.string.flatMap(UUID.init))
+    let next = PlayingStream(
+      id: bed.site.loop.world.timeUUIDs.next(), sessionID: sessionID, device: "", videoID: "film")
+    var start = OutageStart(userID: try id("user_id"), stream: next, country: nil)
+    func begin() throws -> Bool {
+      try bed.site.loop.run { [start] in try await bed.streams.provisional.begin(start, limit: 1) }
+    }
+    bed.outage.age = .zero
+    #expect(throws: StreamRefusal.self) { try begin() }
+    bed.pass(.seconds(60))
+    #expect(try begin())
+    #expect(try bed.ask(.put, "/api/v1/streams/\(next.id)", as: phone).status == 200)
+    #expect(try renew(as: television).status == 503, "its slot was taken")
+    start.stream.sessionID = .blank
+    #expect(try !begin())
+    bed.outage.age = nil
+    let refusal = try bed.ask(.put, "/api/v1/streams/\(next.id)", as: phone)
+    #expect(refusal.json?["type"]?.string?.hasSuffix("plan-changed") == true)
+  }
+
   @Test func aKnownTakeDownHolds() throws {
     let takeDown = "SET taken_down_at = 1, taken_down_why = 'a court order' WHERE video_id = 'film'"
     #expect(bed.bed.error("UPDATE \(LicenceTable.table.qualifiedName) \(takeDown)") == "")

@@ -1,0 +1,97 @@
+// Which streams may play without a quorum, by what one replica knows. `OutageGrace` decides when that is asked.
+
+import AccountRecords
+import Base
+import Sessions
+import Titles
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+public struct ProvisionalStreams {
+  /// Takes the place of a lease for a stream that has no slot in its account.
+  static let unconfirmedLease = "unconfirmed"
+
+  let store: AccountStore
+  let leases: StreamLeases
+  let session: StrongSession
+  let seller: (any PlanSeller)?
+  let takeDowns: TakeDowns
+  /// Nil unless the operator allows them.
+  let starts: OutageStarts?
+  let clock: any Clock
+  let turns = Turns<UUID>()
+
+  /// - Returns: false if the replica does not confirm the device's session.
+  /// - Throws: `StreamRefusal`, or if the title is known to be taken down.
+  public func begin(_ start: OutageStart, limit: Int) async throws -> Bool {
+    await turns.wait(for: start.userID)
+    defer { turns.end(start.userID) }
+    let record = try await store.lastKnown(start.userID)
+    guard let starts, record.signIns.contains(where: { $0.id == start.stream.sessionID }) else { return false }
+    try await takeDowns.checkLastKnown(start.stream.videoID)
+    let all = await streams(in: record, of: start.userID)
+    if all.contains(where: { start.stream.isLate(after: $0, by: clock) }) { throw StreamRefusal.superseded }
+    let others = try await live(among: all.filter { !$0.isSameDevice(as: start.stream) })
+    guard others.count < limit else { throw StreamRefusal.full(others) }
+    var start = start
+    start.stream.heldUntilMilliseconds = clock.wallMilliseconds + Streams.leaseMilliseconds
+    try await starts.add(start)
+    return true
+  }
+
+  /// - Returns: nil unless the stream may go on.
+  /// - Throws: if its title is known to be taken down, or its plan to be gone or smaller.
+  func stream(_ id: UUID, of userID: UUID) async throws -> (stream: PlayingStream, hasSlot: Bool)? {
+    let record = try await store.lastKnown(userID)
+    let all = await streams(in: record, of: userID)
+    guard !PlayingStream.isTooOld(id, by: clock), let stream = all.first(where: { $0.id == id }) else { return nil }
+    // A paused stream stays in the account after a later one has taken its slot, and so does any without a quorum.
+    let limit = stream.plan?.limits.maxStreams ?? 1
+    if stream.budget != nil, all.count(where: { $0.heldUntilMilliseconds > stream.heldUntilMilliseconds }) >= limit {
+      return nil
+    }
+    if all != record.streams, all.count > limit, try await live(among: all.filter { $0.id != id }).count >= limit {
+      return nil
+    }
+    try await takeDowns.checkLastKnown(stream.videoID)
+    let cell = seller == nil ? nil : try await PlanCell(userID, session, reading: .lastKnown, seller: seller)
+    guard try await stream.compared(with: cell) != .smaller else { throw StreamRefusal.planChanged }
+    return (stream, record.streams.contains(stream))
+  }
+
+  /// Whether a stream that its account lacks was begun without a quorum. It only chooses between two refusals.
+  func isUnconfirmed(_ id: UUID, of userID: UUID, lease: String?) async -> Bool {
+    guard lease == nil else { return lease == Self.unconfirmedLease }
+    return (try? await starts?.newest(of: userID))?.contains { $0.stream.id == id } ?? false
+  }
+
+  /// Each device's newest.
+  private func streams(in record: AccountRecord, of userID: UUID) async -> [PlayingStream] {
+    var all = record.streams
+    for start in (try? await starts?.newest(of: userID)) ?? [] where !start.isChecked {
+      var stream = start.stream
+      guard let signIn = record.signIns.first(where: { $0.id == stream.sessionID }),
+        !all.contains(where: { $0.isSameDevice(as: stream) && $0.heldUntilMilliseconds >= stream.heldUntilMilliseconds }
+        )
+      else { continue }
+      stream.device = signIn.device
+      all = all.filter { !$0.isSameDevice(as: stream) } + [stream]
+    }
+    return all
+  }
+
+  private func live(among streams: [PlayingStream]) async throws -> [PlayingStream] {
+    var live: [PlayingStream] = []
+    for stream in streams {
+      let extended = try await leases.lastKnownHeldUntilMilliseconds(of: stream.id) ?? 0
+      let end = max(stream.heldUntilMilliseconds, extended) + AccountStore.skewMilliseconds
+      // Nothing extends the lease of a metered stream now, so it counts while it could play.
+      if end > clock.wallMilliseconds || stream.canResume(atMilliseconds: clock.wallMilliseconds) {
+        live.append(stream)
+      }
+    }
+    return live
+  }
+}

@@ -1,0 +1,89 @@
+// Begins streams without a quorum, if the operator allows that, and checks each when the quorum returns. A player that
+// is still running then has to request a new manifest.
+
+import AccountRecords
+import Base
+import Sessions
+import Slots
+import Titles
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+public final class OutageStartService: Service {
+  public static var tables: [ServiceTable] { [OutageStarts.table] }
+
+  let isEnabled: Bool
+  let grace: OutageGrace
+  let streams: ProvisionalStreams
+  private let starts: OutageStarts
+  private let accounts: AccountStore
+  private let seller: (any PlanSeller)?
+  private let shelf: Shelf
+  private let session: AvailableSession
+  private let spawner: Spawner
+  private var confirmed = 0
+  private var refused = 0
+
+  public init(
+    host: any ServiceHost, grace: OutageGrace, streams: ProvisionalStreams, accounts: AccountStore,
+    seller: (any PlanSeller)?, shelf: Shelf
+  ) {
+    isEnabled = host.settings[PlaybackSettings.self].allowsOutageStarts
+    session = host.availableSession
+    spawner = host.world.spawner
+    starts = OutageStarts(session: session)
+    self.grace = grace
+    self.streams = streams
+    self.accounts = accounts
+    self.seller = seller
+    self.shelf = shelf
+  }
+
+  /// It runs also where starts are not allowed, because an operator may allow them on the last node alone.
+  public var jobs: [BackgroundJob] { [BackgroundJob("check_outage_starts", every: .seconds(60), round: checkAll)] }
+
+  public var gauges: [ServiceGauge] {
+    let help = "Streams that were begun without a quorum, by the result of their later check."
+    return [
+      ServiceGauge("outage_starts_total", help, confirmed, label: ("check", "confirmed")),
+      ServiceGauge("outage_starts_total", help, refused, label: ("check", "refused")),
+    ]
+  }
+
+  public func forget(account userID: UUID) async throws { try await starts.forget(userID) }
+
+  private func checkAll(_ round: JobRound) async throws {
+    guard round.owns("outage_starts") else { return }
+    try await session.scan(OutageStarts.all, pageRows: 200, spawner: spawner) { page in
+      guard !RequestContext.hasLackedQuorum else { return false }
+      for start in page { try await starts.check(start) { try await check(start) } }
+      return true
+    }
+  }
+
+  private func check(_ start: OutageStart) async throws {
+    var refusal: Problem?
+    do { try await decideAgain(start) } catch let error where Problem(error).status < 500 { refusal = Problem(error) }
+    let why = refusal.map { "Begun without a quorum. It would now be refused: \($0.text)" }
+    let text = why ?? "Begun without a quorum, and confirmed later."
+    try await session.strong.settle(PlaybackDecision.explain(start.stream.id, of: start.userID, why: text))
+    if refusal == nil { confirmed += 1 } else { refused += 1 }
+  }
+
+  private func decideAgain(_ start: OutageStart) async throws {
+    let stream = start.stream
+    guard let sessionID = stream.sessionID, try await accounts.isSignedIn(start.userID, sessionID) else {
+      throw Problem.signedOut
+    }
+    let payer = try await Payer(start.userID, session.strong, seller: seller)
+    let viewer = Viewer(plan: payer.entitlement.limits.tier, countries: [payer.country, start.country])
+    for case let id? in [stream.videoID, shelf.series(of: stream.videoID)] {
+      let rights = try await session.strong.read(LicenceTable.rights(of: id))
+      if let refusal = rights.refusal(of: viewer, nowMilliseconds: TimeUUIDs.milliseconds(of: stream.id) ?? 0) {
+        throw refusal
+      }
+    }
+  }
+}
