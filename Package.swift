@@ -325,7 +325,7 @@ let modules: [Module] = [
     "Cluster/Simulation/Simulator",
     imports: [
       "Archive", "Backup", "Base", "Billing", "Checkers", "Client", "Codec", "Coordinator", "Crypto", "Data",
-      "Encoding", "Frames", "Gossip", "Media", "Node", "Peers", "Platform", "Query", "Repair", "Ring",
+      "Encoding", "Frames", "Gossip", "Media", "Node", "Peers", "Platform", "Playback", "Query", "Repair", "Ring",
       "ServicesSchema", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
     ], tests: ["Access"], exclude: ["seeds.txt"]),
   Module(

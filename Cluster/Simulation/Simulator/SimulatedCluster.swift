@@ -26,6 +26,8 @@ public final class SimulatedCluster {
   var secret: [UInt8] = []
   /// False for a run that measures: its stores have the options of a real node.
   var stressesStorage = true
+  /// Changes each node's configuration.
+  var configure: (inout Configuration) -> Void = { _ in }
   /// The nodes'.
   var log = Logger.silent
 
@@ -97,6 +99,7 @@ public final class SimulatedCluster {
     configuration.recovery.repairTuning.progressInterval = .milliseconds(500)
     if swarm.isPurging { hastenPurging(&configuration) }
     if swarm.machineSize > 1 { placeOnMachine(host, &configuration) }
+    configure(&configuration)
     return configuration
   }
 

@@ -13,7 +13,9 @@ public final class SimulatedNetwork {
   var maxDelay: Int64 = 2_000_000
   /// A fixed addition to it, in nanoseconds.
   var distance: (Link) -> Int64 = { _ in 0 }
-  /// More of it on slow links, nanoseconds at most.
+  /// Whether a paused process's kernel completes connections, so that requests wait in their sockets.
+  var acceptsWhilePaused = false
+  /// A further delay on slow links, nanoseconds at most.
   private var slowness: [Link: Int64] = [:]
   /// One send in so many breaks the connection.
   private var breakage: [Link: Int] = [:]
@@ -112,7 +114,7 @@ public final class SimulatedNetwork {
           pass(back) { client.owner.perform { client.end(.refused(endpoint)) } }
           return
         }
-        listener.owner.perform { [self] in
+        let accept = { [self] in
           let server = SimulatedStream(owner: listener.owner, local: endpoint, peer: client.local)
           guard let handler = listener.accept(server) else {
             pass(back) { client.owner.perform { client.end(.reset) } }
@@ -124,6 +126,7 @@ public final class SimulatedNetwork {
           }
           handler.opened(server)
         }
+        if acceptsWhilePaused, listener.owner.isPaused { accept() } else { listener.owner.perform(accept) }
       }
     }
   }

@@ -16,7 +16,7 @@ struct OperatorFailure: Error {
 
 final class OperatedCluster {
   let cluster: SimulatedCluster
-  private let terminal: SimulatedWorld
+  let terminal: SimulatedWorld
 
   init(_ cluster: SimulatedCluster) {
     self.cluster = cluster
@@ -42,7 +42,7 @@ final class OperatedCluster {
 
   func switchOff() { for host in cluster.hosts { host.kill() } }
 
-  private func wait<Value>(for body: @escaping (World) async -> Value?) -> Value? {
+  func wait<Value>(for body: @escaping (World) async -> Value?) -> Value? {
     var value: Value?
     var isDone = false
     terminal.perform { [terminal] in

@@ -1,0 +1,71 @@
+// A load balancer with active health checks, as the supplied HAProxy file sets one up. It repeats no request.
+
+import Base
+import World
+
+struct ViewerRequest {
+  var method: FetchMethod
+  var path: String
+  var body: JSON?
+  var token = ""
+  var timeout = Duration.seconds(5)
+}
+
+struct ViewerAnswer {
+  /// 0 if there was none.
+  var status = 0
+  var json = JSON.null
+
+  var isSuccess: Bool { (200..<300).contains(status) }
+  /// Whether another try may do better.
+  var isPassing: Bool { status == 0 || status >= 500 }
+  var text: String { "\(status) \(json["title"]?.string ?? "")" }
+}
+
+final class SimulatedBalancer {
+  private static let maxFailedChecks = 2
+
+  let addresses: [String]
+  private let world: World
+  /// By node, in a row.
+  private var failedQuorumChecks: [Int]
+  private var failedReadyChecks: [Int]
+  private var turn = 0
+
+  init(addresses: [String], world: World) {
+    self.addresses = addresses
+    self.world = world
+    failedQuorumChecks = addresses.map { _ in 0 }
+    failedReadyChecks = failedQuorumChecks
+  }
+
+  func check(_ node: Int) async {
+    func passes(_ path: String) async -> Bool {
+      await send(ViewerRequest(method: .get, path: path, timeout: .seconds(1)), to: node).isSuccess
+    }
+    let hasQuorum = await passes("/quorum")
+    failedQuorumChecks[node] = hasQuorum ? 0 : failedQuorumChecks[node] + 1
+    let isReady = hasQuorum ? true : await passes("/ready")
+    failedReadyChecks[node] = isReady ? 0 : failedReadyChecks[node] + 1
+  }
+
+  /// - Parameter affinity: chooses the node; nil for round robin.
+  func send(_ request: ViewerRequest, affinity: Int? = nil) async -> ViewerAnswer {
+    var nodes = addresses.indices.filter { failedQuorumChecks[$0] < Self.maxFailedChecks }
+    if nodes.isEmpty { nodes = addresses.indices.filter { failedReadyChecks[$0] < Self.maxFailedChecks } }
+    guard !nodes.isEmpty else { return ViewerAnswer(status: 503) }
+    if affinity == nil { turn += 1 }
+    return await send(request, to: nodes[(affinity ?? turn) % nodes.count])
+  }
+
+  func send(_ request: ViewerRequest, to node: Int) async -> ViewerAnswer {
+    let headers = [
+      FetchHeader("Authorization", "Bearer \(request.token)"), FetchHeader("Content-Type", "application/json"),
+    ]
+    let fetch = FetchRequest(
+      request.method, "http://\(addresses[node]):8080\(request.path)", headers: headers,
+      body: .bytes(request.body?.utf8 ?? []), timeout: request.timeout)
+    guard let response = try? await world.fetch.send(fetch) else { return ViewerAnswer() }
+    return ViewerAnswer(status: response.status, json: (try? JSON(parsing: response.body)) ?? .null)
+  }
+}

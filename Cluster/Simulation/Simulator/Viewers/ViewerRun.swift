@@ -1,0 +1,174 @@
+// A run in which paying viewers use three nodes through a balancer, while one node is unwell or the quorum is lost.
+// The other runs check that nothing is wrong. This one also checks that viewers are served (`ViewerHistory`).
+
+import Base
+import Billing
+import Checkers
+import Node
+import Playback
+import ServicesSchema
+import World
+
+public final class ViewerRun {
+  /// As `--workloads` has it. It runs alone.
+  public static let name = "viewers"
+  /// Short, so that an outage outlasts a pass and a buffer.
+  static let passSeconds = 50
+  private static let viewerCount = 8
+  private static let calmSeconds = 25.0
+
+  let balancer: SimulatedBalancer
+  let allowsStarts: Bool
+  var history: ViewerHistory
+  var actions = 0
+  private let site: OperatedCluster
+  private let faults: [ViewerFault]
+  private var viewers: [SimulatedViewer] = []
+  private var random: SeededGenerator
+  private var report: RunReport
+  private var isOver = false
+
+  public init(seed: UInt64, log: ((String) -> Void)? = nil) {
+    var random = SeededGenerator(seed: ~seed)
+    var swarm = Swarm()
+    swarm.workloads = [Self.name]
+    swarm.isGroupDurable = random.oneIn(3)
+    report = RunReport(seed: seed, swarm: swarm)
+    let cluster = SimulatedCluster(seed: seed, swarm: swarm)
+    cluster.stressesStorage = swarm.isGroupDurable
+    cluster.network.acceptsWhilePaused = true
+    if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
+    var playback = PlaybackSettings()
+    playback.mediaPassSeconds = Self.passSeconds
+    if random.oneIn(4) { playback.outageGraceSeconds = 20 }
+    playback.allowsOutageStarts = random.oneIn(4)
+    cluster.configure = { [playback] in
+      $0.services[PlaybackSettings.self] = playback
+      $0.services[BillingSettings.self].provider = .test
+    }
+    allowsStarts = playback.allowsOutageStarts
+    history = ViewerHistory(graceSeconds: Double(playback.outageGraceSeconds), allowsStarts: allowsStarts)
+    site = OperatedCluster(cluster)
+    balancer = SimulatedBalancer(addresses: cluster.hosts.map(\.address), world: site.terminal.world)
+    // Any twelve seeds in a row have each kind.
+    let kinds = ViewerFault.allCases
+    faults = [kinds[Int(seed % UInt64(kinds.count))], kinds[random.below(kinds.count)]]
+    self.random = random
+  }
+
+  var world: World { site.terminal.world }
+  var now: Double { Double(cluster.simulation.now) / 1e9 }
+  private var cluster: SimulatedCluster { site.cluster }
+
+  func oneIn(_ count: Int) -> Bool { random.oneIn(count) }
+
+  public func run() -> RunReport {
+    do {
+      try prepare()
+      watch()
+      try check()
+    } catch { report.problems.append((error as? OperatorFailure)?.text ?? "\(error)") }
+    report.problems += history.summary + cluster.problems
+    report.counters.operations = actions
+    report.faults = history.faults.count
+    report.figures = faults.map { "\($0)" }.joined(separator: ",") + (allowsStarts ? " with outage starts" : "")
+    report.virtualSeconds = now
+    report.hash = cluster.hash
+    site.switchOff()
+    site.terminal.kill()
+    return report
+  }
+
+  private func prepare() throws {
+    try site.settle()
+    let accounts = (0..<Self.viewerCount).map(ViewerAccount.init)
+    let holders = cluster.hosts.compactMap { $0.node?.metadata.snapshot.localHostID }
+    let statements =
+      ServicesSchema.statements(replication: report.swarm.replication) + accounts.flatMap { $0.rows(holders: holders) }
+    if let refused = site.execute(statements).firstIndex(of: nil) {
+      throw OperatorFailure("\(statements[refused]) has failed")
+    }
+    cluster.run(seconds: 3)
+    for account in accounts {
+      let page = try ask(.post, "/api/v1/billing/card-setups", .object([]), as: account)["url"]?.string ?? ""
+      _ = try? ask(.post, "/test-payments/\(page.split(separator: "/").last ?? "")/good", as: account)
+      try ask(.post, "/api/v1/billing/refresh", as: account)
+      try ask(.put, "/api/v1/billing/subscription", .object(["plan": "premium"]), as: account)
+      viewers.append(SimulatedViewer(account, in: self))
+    }
+  }
+
+  private func watch() {
+    for node in cluster.hosts.indices { eachSecond { [balancer] in await balancer.check(node) } }
+    for viewer in viewers {
+      eachSecond { await viewer.act() }
+      eachSecond { await viewer.renewIfDue() }
+      eachSecond { await viewer.fillBuffer() }
+    }
+    cluster.run(seconds: 3)
+    revoke(viewers[0], through: 0)
+    cluster.run(seconds: Double(3 + random.below(20)))
+    for (number, fault) in faults.enumerated() { inject(fault, revoking: viewers[number + 1]) }
+    isOver = true
+    cluster.run(seconds: 2)
+  }
+
+  private func inject(_ fault: ViewerFault, revoking viewer: SimulatedViewer) {
+    let node = random.below(cluster.hosts.count)
+    let seconds = Double(oneIn(fault.isOutage ? 2 : 6) ? 95 : 15 + random.below(20))
+    // Requests that meet the fault before the balancer has noticed it.
+    for viewer in viewers { viewer.wish = [.start, .refresh, nil][random.below(3)] }
+    cluster.run(seconds: Double(random.below(500)) / 1000)
+    let end = now + seconds
+    history.faults.append(.init("\(fault) of node \(node + 1)", now...end, isOutage: fault.isOutage))
+    cluster.log.info("a fault begins", ["fault": "\(fault)", "node": cluster.hosts[node].address])
+    fault.begin(on: cluster.hosts[node], of: cluster, seconds: seconds)
+    cluster.run(seconds: 10)
+    if !fault.isOutage { revoke(viewer, through: (node + 1) % cluster.hosts.count) }
+    cluster.run(seconds: max(0, end - now))
+    ViewerFault.endAll(in: cluster)
+    cluster.run(seconds: Self.calmSeconds)
+  }
+
+  private func revoke(_ viewer: SimulatedViewer, through node: Int) {
+    let account = viewer.account
+    viewer.revocation = oneIn(2) ? .signOut : .takeDown
+    let isDone: Bool
+    if viewer.revocation == .signOut {
+      isDone = (try? ask(.delete, "/api/v1/sessions", as: account, node: node)) != nil
+    } else {
+      site.ask(.put, "/licences/\(account.title)/take-down", .object(["why": "a court order"]), node: node)
+      isDone = site.ask(.get, "/licences/\(account.title)", node: node)?["taken_down_at_ms"] != nil
+    }
+    if isDone { viewer.revokedAt = now } else { history.fail("a healthy node has refused a revocation", at: now) }
+  }
+
+  private func check() throws {
+    for viewer in viewers {
+      _ = site.wait { _ in await viewer.checkPosition() }
+      let count = try ask(.get, "/api/v1/billing/documents", as: viewer.account)["documents"]?.array?.count ?? 0
+      if count != 1 { history.fail("a subscriber was charged \(count) times on the first day", at: now) }
+    }
+  }
+
+  @discardableResult
+  private func ask(_ method: FetchMethod, _ path: String, _ body: JSON? = nil, as owner: ViewerAccount, node: Int = 0)
+    throws -> JSON
+  {
+    let request = ViewerRequest(method: method, path: path, body: body, token: owner.ownerToken(now: site.nowSeconds))
+    let answer = site.wait { [balancer] _ in await balancer.send(request, to: node) }
+    guard let answer, answer.isSuccess else { throw OperatorFailure("\(path) has failed: \(answer?.json.text ?? "")") }
+    return answer.json
+  }
+
+  private func eachSecond(_ step: @escaping () async -> Void) {
+    site.terminal.schedule(after: Int64(random.below(1_000_000_000))) { [self] in
+      world.spawner.spawn { [self] in
+        while !isOver {
+          await step()
+          try? await world.spawner.sleep(.seconds(1))
+        }
+      }
+    }
+  }
+}
