@@ -1,5 +1,6 @@
 """What the balancers send to which node. The nodes are stubs, which record it."""
 
+import itertools
 import os
 import ssl
 import threading
@@ -25,19 +26,21 @@ class Handler(BaseHTTPRequestHandler):
         node = self.server
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         status = 200
-        if self.path == "/quorum":
+        if self.path == "/quorum" or (self.path == "/ready?quorum=1" and node.state != "previous-release"):
             status = 200 if node.state == "well" else 404
-            body = node.state.encode()
+        elif self.path == "/ready":
+            status = 503 if node.state == "not-ready" else 200
         elif self.path.startswith("/assets/"):
             status = 200 if self.path.endswith(node.server_address[0]) else 404
         elif self.path.startswith("/media/"):
             status = 200 if node.state == "well" else 503
         elif self.path.startswith("/api/"):
-            if node.state == "no-quorum" and "Marquee-Can-Retry" in self.headers:
+            if node.state in ("no-quorum", "not-ready") and "Marquee-Can-Retry" in self.headers:
                 status = 421
+                body = b""
             else:
                 node.runs += 1
-        if self.path.endswith("/crash"):
+        if self.path.endswith("/crash") and status != 421:
             return
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
@@ -98,10 +101,12 @@ def test_a_change_arrives_whole_and_once(nodes):
     assert send_changes() == nodes[2].runs
     set_states(nodes, "no-quorum", "no-quorum", "no-quorum")
     assert send_changes() == sum(node.runs for node in nodes)
-    for method in ("POST", "PUT", "DELETE"):
-        set_states(nodes, "well", "well", "well")
-        assert request(method, f"{SITE}/api/v1/crash", {})[0] == 502
-        assert sum(node.runs for node in nodes) == 1, method
+    set_states(nodes, "not-ready", "no-quorum", "not-ready")
+    assert send_changes() == nodes[1].runs
+    for state, method in itertools.product(("well", "no-quorum"), ("POST", "PUT", "DELETE")):
+        set_states(nodes, state, state, state)
+        assert request(method, f"{SITE}/api/v1/crash", {})[0] in (502, 503)
+        assert sum(node.runs for node in nodes) == 1, (state, method)
     set_states(nodes, "well", "well", "well")
     nodes[0].shutdown()
     nodes[0].server_close()
@@ -114,8 +119,7 @@ def test_assets_and_media_come_from_the_node_that_can_serve_them(nodes, program)
     for node in nodes:
         assert {request("GET", f"{SITE}/assets/{node.server_address[0]}")[0] for _ in range(6)} == {200}
     assert request("GET", f"{SITE}/assets/none")[0] == 404
-    if program != "caddy":
-        wait_until(lambda: send_changes() and all(node.runs for node in nodes), 10, "both releases have traffic")
+    wait_until(lambda: send_changes() and all(node.runs for node in nodes), 10, "both releases have traffic")
     if program == "nginx":
         set_states(nodes, "no-quorum", "no-quorum", "no-quorum")
         assert request("GET", f"{MEDIA}/media/a")[0] == 503
