@@ -1,6 +1,6 @@
 // The API as pages ask it: with the session's token, at whichever node answers.
 import {pause} from "./dom.js"
-import {nodes, send} from "./net.js"
+import {Problem, nodes, send} from "./net.js"
 import {notice} from "./notice.js"
 import {renew, renewSoon, session} from "./session.js"
 import {t} from "./texts.js"
@@ -10,14 +10,20 @@ let place = 0
 
 export const apiNode = () => nodes[place]
 
-/** The answer's JSON; throws a `Problem`. What is sent may come twice, so what must not happen twice has a `key`. */
-export async function ask(method, path, body, {key} = {}) {
+const unavailable = () => new Problem("unavailable", {status: 503})
+
+/**
+ * The answer's JSON; throws a `Problem`. What is sent may come twice, so what must not happen twice has a `key`.
+ * With `needsQuorum`, an answer that may be out of date counts as a 503.
+ */
+export async function ask(method, path, body, {key, needsQuorum} = {}) {
   if (session.token) renewSoon()
   for (let tries = 1, isRenewed = false; ; tries++) {
     const [origin, token] = [apiNode(), session.token]
     const headers = {...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
     try {
       const {value, isStale} = await send(origin, method, path, {body, headers, seconds: 3 + 2 * tries})
+      if (isStale && needsQuorum) throw unavailable()
       if (isStale) notice(t("Some of this may be a little out of date. It will catch up by itself."), {isGentle: true})
       return value
     } catch (problem) {
@@ -28,7 +34,8 @@ export async function ask(method, path, body, {key} = {}) {
         if (origin === apiNode()) place = (place + 1) % nodes.length
         if (tries >= nodes.length) await pause(400)
       } else {
-        throw problem
+        // Only a refresh tells of a sign-out. A node with a quorum may refuse a new token from a node without one.
+        throw problem.status === 401 ? unavailable() : problem
       }
     }
   }

@@ -93,14 +93,16 @@ export function every(milliseconds, signal, act) {
 }
 
 /** What this browser remembers; where it may not, nothing is. */
-export const kept = {
+const storage = area => ({
   get(name) {
-    try { return JSON.parse(localStorage.getItem(name)) } catch { return null }
+    try { return JSON.parse(window[area].getItem(name)) } catch { return null }
   },
   remove(name) {
-    try { localStorage.removeItem(name) } catch { /* There is nothing to remove. */ }
+    try { window[area].removeItem(name) } catch { /* There is nothing to remove. */ }
   },
   set(name, value) {
-    try { localStorage.setItem(name, JSON.stringify(value)) } catch { /* It lasts as long as the page. */ }
+    try { window[area].setItem(name, JSON.stringify(value)) } catch { /* It lasts as long as the page. */ }
   },
-}
+})
+export const kept = storage("localStorage")
+export const keptInTab = storage("sessionStorage")

@@ -19,23 +19,23 @@ export class Problem extends Error {
   }
 
   /** Whether another node, or another moment, may do better. */
-  get isPassing() { return this.kind === "network" || this.status >= 500 || this.kind === "rate" }
+  get isPassing() { return ["network", "rate"].includes(this.kind) || this.status >= 500 || this.status === 421 }
 }
 
 /** Gives `{value, isStale}`: the answer's JSON, and whether a single replica was left to ask. Throws a `Problem`. */
 export async function send(origin, method, path, options = {}) {
   const {body, headers, seconds = 8} = options
-  let answer, text
+  let answer, value
   try {
     answer = await fetch(`${origin}/api/v1${path}`, {
       method, body: body && JSON.stringify(body), headers: {...headers, ...body && {"Content-Type": "application/json"}},
       signal: AbortSignal.timeout(seconds * 1000), keepalive: method !== "GET",
     })
-    if (answer.ok) text = await answer.text()
+    // A proxy's maintenance page may have the status 200.
+    if (answer.ok) value = JSON.parse(await answer.text() || "{}")
   } catch {
     throw new Problem("network")
   }
   if (!answer.ok) throw await Problem.of(answer)
-  const value = text ? JSON.parse(text) : {}
   return {value, isStale: answer.headers.get("Consistency")?.startsWith("one") || value.is_partial === true}
 }

@@ -1,6 +1,6 @@
 // Who is signed in, and who is watching. The access token is in memory alone; the next comes for a cookie that no script reads.
 import {eraseAll, usesDownloads} from "../offline/storage.js"
-import {kept, pause} from "./dom.js"
+import {kept, keptInTab, pause} from "./dom.js"
 import {send} from "./net.js"
 import {speak} from "./texts.js"
 
@@ -48,6 +48,7 @@ async function begin(way, body) {
 async function forgetViewer() {
   kept.set("profile", null)
   kept.remove("last viewer")
+  keptInTab.remove("stream")
   await eraseAll().catch(console.error)
 }
 
@@ -59,6 +60,9 @@ export function continueOffline() {
   return true
 }
 
+/** False once any tab has signed out, or signed in to another account. */
+export const isCurrentViewer = () => kept.get("last viewer")?.user === session.user
+
 export const profileID = () => session.profile?.profile_id ?? ""
 
 /** Behind a load balancer, the next try goes to another node. */
@@ -67,7 +71,7 @@ async function refresh(tries) {
     await enter("refresh", {})
   } catch (problem) {
     if (problem.kind === "signed-out") await forgetViewer()
-    if (![502, 503, 504].includes(problem.status) || tries === 1) throw problem
+    if (![421, 502, 503, 504].includes(problem.status) || tries === 1) throw problem
     await pause(400)
     await refresh(tries - 1)
   }

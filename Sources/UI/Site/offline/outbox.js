@@ -1,5 +1,6 @@
 // @ts-check
-// Requests that wait for a network. They are in localStorage, which can still be written while a page closes.
+// Requests that wait for a network, or for the end of an outage. They are in localStorage, which can still be written
+// while a page closes.
 import {ask} from "../frame/api.js"
 import {kept} from "../frame/dom.js"
 
@@ -7,11 +8,11 @@ import {kept} from "../frame/dom.js"
 
 /** Each has a few hundred bytes. */
 const MAX_REQUESTS = 500
-/** These refusals end when the profile is unlocked or the token renewed. */
-const TEMPORARY = ["pin", "token"]
 
 /** @returns {[string, Queued][]} */
 const waiting = () => kept.get("outbox") ?? []
+
+export const hasQueued = () => waiting().length > 0
 
 /** @param {string} name */
 export const isQueued = name => waiting().some(([other]) => other === name)
@@ -24,13 +25,16 @@ export function enqueue(name, request) {
   kept.set("outbox", [...waiting().filter(([other]) => other !== name), [name, request]].slice(-MAX_REQUESTS))
 }
 
-/** Never fails. What does not get through stays queued. */
-export const flush = () => navigator.locks.request("outbox", async () => {
+/** Never fails. What does not get through stays queued. Pages on plain HTTP have no locks, and queue only positions. */
+export const flush = () => navigator.locks?.request("outbox", sendAll) ?? sendAll()
+
+async function sendAll() {
   for (const entry of waiting()) {
     const {method, path, body} = entry[1]
     const problem = await ask(method, path, body).then(() => null, failure => failure)
     if (problem?.isPassing) return
-    if (TEMPORARY.includes(problem?.kind)) continue
+    // This refusal ends when the profile is unlocked.
+    if (problem?.kind === "pin") continue
     kept.set("outbox", waiting().filter(other => JSON.stringify(other) !== JSON.stringify(entry)))
   }
-})
+}

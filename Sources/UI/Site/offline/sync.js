@@ -4,7 +4,7 @@ import {ask} from "../frame/api.js"
 import {profileID, renew as renewSession, session} from "../frame/session.js"
 import {cacheApp} from "./app-cache.js"
 import {checkExpiry, release, renew} from "./licences.js"
-import {flush} from "./outbox.js"
+import {flush, hasQueued} from "./outbox.js"
 import {ownDownloads, resumeInterrupted} from "./queue.js"
 import {announce, erase, readAll, usesDownloads} from "./storage.js"
 
@@ -16,7 +16,6 @@ const doneAt = new Map()
 let isSyncing = false
 
 export function keepInSync() {
-  if (!("serviceWorker" in navigator)) return
   addEventListener("online", sync)
   setInterval(sync, RETRY_MILLISECONDS)
   sync()
@@ -27,8 +26,9 @@ async function sync() {
   isSyncing = true
   const isInstalled = matchMedia("(display-mode: standalone)").matches
   // Other viewers get no service worker, which would only slow their requests.
-  const needsApp = usesDownloads() || navigator.serviceWorker.controller || isInstalled
-  await Promise.allSettled([needsApp && hourly("app", cacheApp), usesDownloads() && syncDownloads()])
+  const needsApp = navigator.serviceWorker && (usesDownloads() || navigator.serviceWorker.controller || isInstalled)
+  const sending = usesDownloads() ? syncDownloads() : hasQueued() && flush()
+  await Promise.allSettled([needsApp && hourly("app", cacheApp), sending])
   isSyncing = false
 }
 
@@ -47,13 +47,16 @@ async function syncDownloads() {
   if (session.token && profileID()) await hourly(`licences ${profileID()}`, reviewLicences)
 }
 
+/** A list that is out of date must not erase anything. @param {string} path */
+const list = path => ask("GET", path, undefined, {needsQuorum: true})
+
 async function reviewLicences() {
   const profile = profileID()
   const all = await readAll()
   const own = await ownDownloads()
   if (!all.length) return
   /** @type {[{downloads: {download_id: string}[]}, {profiles: {profile_id: string}[]}]} */
-  const [{downloads}, {profiles}] = await Promise.all([ask("GET", "/downloads"), ask("GET", "/profiles")])
+  const [{downloads}, {profiles}] = await Promise.all([list("/downloads"), list("/profiles")])
   for (const download of own.filter(one => one.state === "ready")) {
     const isListed = downloads.some(one => one.download_id === download.id)
     if (!isListed || Date.now() - download.renewedAt > RENEW_MILLISECONDS) await renew(download, profile)

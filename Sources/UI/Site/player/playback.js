@@ -1,11 +1,15 @@
 // One playback, as the service knows it: its place among the plan's streams, where it is, and how well it goes.
 import {ask, tellFor} from "../frame/api.js"
-import {every} from "../frame/dom.js"
+import {every, keptInTab, pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
+import {isCurrentViewer, profileID} from "../frame/session.js"
+import {enqueue, flush, hasQueued, isQueued, unqueue} from "../offline/outbox.js"
 import {keySystems} from "./keys.js"
 import {Link} from "./link.js"
 
 const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
+/** How long a start waits for queued positions to be sent, since they decide where it resumes. */
+const FLUSH_MILLISECONDS = 1500
 
 /** Seconds from which on it counts as watched. */
 export function creditsAt({markers}, seconds) {
@@ -28,6 +32,8 @@ export class Playback {
   #skew = 0
   /** Where it was last, and since when: a pause of hours must not undo what was watched elsewhere meanwhile. */
   #place
+  #lastReported
+  #profile = profileID()
 
   static #latest
 
@@ -38,6 +44,7 @@ export class Playback {
   }
 
   static async #begin(wish, systems) {
+    if (hasQueued()) await Promise.race([flush(), pause(FLUSH_MILLISECONDS)])
     try {
       return new Playback(await tellFor("POST", "/playback/manifest", {...wish, device: {type: "web", drm_capabilities: systems ?? ["clearkey"]}}))
     } catch (problem) {
@@ -45,8 +52,29 @@ export class Playback {
       // Until an upgrade is complete, only heartbeats keep a stream alive.
       const isTooNew = problem.status === 400 || problem.kind === "feature-level"
       if (wish.keep_alive && isTooNew) return Playback.#begin({...wish, keep_alive: undefined}, systems)
+      const resumed = problem.status >= 500 && !wish.keep_alive && await Playback.#resume(wish)
+      if (resumed) return resumed
       throw problem
     }
+  }
+
+  /** No stream starts or ends during an outage, so this tab's last one may still be renewed. */
+  static #resume({video_id, episode_id}) {
+    const last = keptInTab.get("stream")
+    if (last?.profile !== profileID() || last.manifest.video_id !== video_id) return null
+    if (episode_id && episode_id !== last.manifest.episode?.episode_id) return null
+    const playback = new Playback(last.manifest)
+    playback.#skew = last.skew
+    playback.#sequence = last.sequence
+    playback.#lease = last.lease
+    return playback.#renew().then(() => playback, () => null)
+  }
+
+  #remember(position) {
+    if (position?.completed || this.manifest.stream_limits || !isCurrentViewer()) return keptInTab.remove("stream")
+    const manifest = {...this.manifest, ...position && {bookmarks: {resume_position_ms: position.position_ms}}}
+    const state = {profile: this.#profile, skew: this.#skew, sequence: this.#sequence, lease: this.#lease}
+    keptInTab.set("stream", {manifest, ...state})
   }
 
   constructor(manifest) {
@@ -69,8 +97,11 @@ export class Playback {
 
   async #beat(engine) {
     const batch = ++this.#beats % BEATS_PER_EVENTS ? null : this.#takeEvents()
+    const position = engine.video.paused ? null : this.#position(engine)
+    const renewal = this.#renew({...position, ...batch})
+    if (position) this.#queueUnlessSaved(position, renewal)
     try {
-      const {events_problem} = await this.#renew({...(engine.video.paused ? null : this.#position(engine)), ...batch})
+      const {events_problem} = await renewal
       if (events_problem?.status >= 429) this.#putBack(batch)
     } catch (problem) {
       if (problem.isPassing) this.#putBack(batch)
@@ -79,7 +110,7 @@ export class Playback {
     }
   }
 
-  end() { ask("DELETE", this.stream).catch(() => {}) }
+  end() { ask("DELETE", this.stream).then(() => keptInTab.remove("stream"), () => {}) }
 
   /** Until the signal ends it, which is before the element is emptied. `began` is when the viewer asked, by `performance.now()`. */
   follow(engine, began) {
@@ -94,6 +125,7 @@ export class Playback {
       this.#report(engine)
       this.note("stop")
       this.#tell()
+      this.#remember(this.#position(engine))
     })
   }
 
@@ -135,7 +167,20 @@ export class Playback {
 
   #report(engine) {
     const position = this.#position(engine)
-    if (position) tellFor("PUT", "/playback/position", {...this.#names, ...position}).catch(() => {})
+    if (position) this.#queueUnlessSaved(position, tellFor("PUT", "/playback/position", {...this.#names, ...position}))
+  }
+
+  /** A queued position keeps its time, so it cannot undo what is watched later. */
+  async #queueUnlessSaved(position, request) {
+    const name = `position ${this.stream}`
+    const body = this.#lastReported = {profile_id: this.#profile, ...this.#names, ...position}
+    const queue = () => {
+      if (isCurrentViewer()) enqueue(name, {method: "PUT", path: "/playback/position", body: this.#lastReported})
+    }
+    // The last report has failed, and the page may close before this one does.
+    if (isQueued(name)) queue()
+    if (await request.then(answer => answer.position_problem?.status >= 429, problem => problem.isPassing)) queue()
+    else if (body === this.#lastReported && isQueued(name)) unqueue(name)
   }
 
   #takeEvents() {
