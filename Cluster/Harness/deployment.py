@@ -42,8 +42,9 @@ class Deployment:
         for file in {self.folder(node) / "marquee.yaml" for node in nodes or self.nodes}:
             text = file.read_text()
             for path, value in values.items():
-                section, _, key = path.rpartition(".")
-                pattern = rf"^({section}:\n(?:  .*\n)*?  {key}:).*" if section else rf"^({key}:).*"
+                *sections, key = path.split(".")
+                indent = "  " * len(sections)
+                pattern = rf"^({sections[0]}:\n(?:  .*\n)*?{indent}{key}:).*" if sections else rf"^({key}:).*"
                 text, count = re.subn(pattern, rf"\1 {json.dumps(value)}", text, flags=re.MULTILINE)
                 expect(count == 1, f"there is no key {path}")
             file.write_text(text)
@@ -66,14 +67,14 @@ class Deployment:
         self.marquee("staff", "add", name, roles, typed=password)
         return self.marquee("staff", "sign-in", name, typed=password).strip()
 
-    def start(self, *nodes: str, group: int | None = None) -> None:
+    def start(self, *nodes: str, group: int | None = None, output: int | None = None) -> None:
         """Returns when each sees all running nodes up. A packet filter can tell the nodes by their `group`."""
         for node in nodes:
             options = ["--address", node] if len(self.machine(node)) > 1 else []
             with self.inside(), (self.directory / f"{node}.log").open("ab") as log:
                 command = [str(MARQUEE), "serve", "--config", str(self.folder(node) / "marquee.yaml"), *options]
                 self.processes[node] = subprocess.Popen(
-                    command, stdout=log, stderr=log, start_new_session=True, group=group
+                    command, stdout=output or log, stderr=output or log, start_new_session=True, group=group
                 )
         for node in nodes:
             wait_until(lambda node=node: self.sees_all(node), 120, f"{node} sees all nodes up")

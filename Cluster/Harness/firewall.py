@@ -7,15 +7,18 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest import SkipTest
 
+# Those of isolation.py and private_network.py, so that no real firewall is touched.
+TEST_LINKS = [{"lo", "inside0", "inside1"}, {"lo", "public"}]
+
 
 @contextmanager
-def dropping(match: str) -> Iterator[None]:
-    """`match` is an nftables expression, such as "tcp dport 7000"."""
-    # Those of isolation.py, so that no real firewall is touched.
+def dropping(*matches: str, hook: str = "input", verdict: str = "drop") -> Iterator[None]:
+    """Each match is an nftables expression, such as "tcp dport 7000"."""
     links = json.loads(subprocess.check_output(["ip", "-json", "link", "show", "up"]))
-    if os.geteuid() != 0 or {link["ifname"] for link in links} != {"lo", "inside0", "inside1"}:
+    if os.geteuid() != 0 or {link["ifname"] for link in links} not in TEST_LINKS:
         raise SkipTest("needs root and a network namespace")
-    rules = f"table ip test {{\nchain input {{\ntype filter hook input priority 0\n{match} drop\n}}\n}}\n"
+    lines = "\n".join(f"{match} {verdict}" for match in matches)
+    rules = f"table ip test {{\nchain {hook} {{\ntype filter hook {hook} priority 0\n{lines}\n}}\n}}\n"
     subprocess.run(["nft", "-f", "-"], input=rules, text=True, check=True)
     try:
         yield
