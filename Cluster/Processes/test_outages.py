@@ -1,5 +1,6 @@
 """Viewers are served, and nobody is charged early, while nodes are unwell or the quorum is lost."""
 
+import copy
 import json
 import os
 import signal
@@ -117,6 +118,49 @@ def test_a_node_behind_a_firewall_stays_down_and_its_tokens_undo_no_sign_out(dir
             assert device.heartbeat(node=3)[1]["is_provisional"]
         cluster.wait_for_views([1, 2, 3], up=[1, 2, 3])
         assert device.heartbeat(node=3)[0] == 403
+
+
+@pytest.mark.slow
+def test_nodes_with_a_quorum_keep_their_bounds_beside_one_in_its_grace_period(directory):
+    def refusals(device, lease):
+        return {device.heartbeat(node, lease=lease)[1].get("type", "").split(":")[-1] for node in (1, 2)}
+
+    def play(device):
+        """Returns a lease, with which a node may skip reads."""
+        device.play()
+        lease = device.heartbeat()[1]["lease"]
+        assert refusals(device, lease) == {""}
+        return lease
+
+    with running_cluster(directory, 3) as cluster:
+        first = Device(cluster)
+        second = copy.copy(first)
+        second.tokens = ask(1, "POST", "/sessions", {"email": EMAIL, "password": PASSWORD})[1]
+        lease = play(first)
+        with firewall.dropping(f"ip daddr {address(3)} tcp dport 7000"):
+            wait_until(lambda: first.heartbeat(lease=lease) and probe(3, "/quorum") == 404, 60, "node 3 is cut off")
+            cluster.wait_for_views([1, 2], up=[1, 2])
+            first.refresh(node=3)
+            assert refusals(first, lease) == {""}
+            # The plan has one slot.
+            starts = [second.ask("POST", "/playback/manifest", second.start, node)[0] for node in (1, 2, 3)]
+            assert starts == [409, 409, 503]
+            assert second.ask("DELETE", f"/streams/{first.manifest['playback_session_id']}")[0] == 204
+            second_lease = play(second)
+            time.sleep(1)
+            renewal = first.heartbeat(node=3, lease=lease)[1]
+            assert renewal["is_provisional"]
+            assert refusals(first, lease) == refusals(first, renewal.get("lease")) == {"stream-ended"}
+
+            assert second.ask("DELETE", f"/sessions/{first.tokens['session_id']}")[0] == 204
+            time.sleep(2)
+            first.refresh(node=3)
+            assert [first.ask("GET", "/profiles", node=node)[0] for node in (1, 2, 3)] == [401, 401, 200]
+            assert refusals(first, lease) == {"signed-out"}
+
+            operate(cluster, "licence", "take-down", "film", "--why", "a court order")
+            assert refusals(second, second_lease) == {"taken-down"}
+            assert {second.ask("POST", "/playback/manifest", second.start, node)[0] for node in (1, 2)} == {403}
 
 
 @pytest.mark.slow
