@@ -15,7 +15,8 @@ FILES = {
     """,
     "web": """
         branding browser_support console desk devices downloads edge_failover edge_fleet edges engine_drivers
-        native_players pages players proxy proxy_outages proxy_pages proxy_rules site storefront television
+        long_outages native_players pages players proxy proxy_outages proxy_pages proxy_rules sick_nodes site
+        storefront television
     """,
 }
 # It has all other files.

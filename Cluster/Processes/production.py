@@ -1,11 +1,13 @@
 """The test bed shaped like production: named nodes in a private network, and a test that reaches only their proxy."""
 
+import base64
 import email
 import hashlib
 import json
 import os
 import re
-from collections.abc import Iterator
+import subprocess
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -14,6 +16,7 @@ from urllib.parse import urljoin
 
 import isolation
 import pytest
+from browser import Browser, browser
 from cluster import request, wait_until
 from deployment import Deployment
 from private_network import PRIVATE, PUBLIC_ADDRESS, PrivateNetwork
@@ -55,8 +58,17 @@ class Bed:
 
 
 @contextmanager
-def production(directory: Path, settings: Json | None = None, machines: int = 5, nodes_each: int = 1) -> Iterator[Bed]:
-    """With the services' tables, plain HTTP closed, and emails in the folder `mail`. The test starts a proxy."""
+def production(
+    directory: Path,
+    settings: Json | None = None,
+    machines: int = 5,
+    nodes_each: int = 1,
+    prepare: Callable[[], object] = lambda: None,
+) -> Iterator[Bed]:
+    """With the services' tables, plain HTTP closed, and emails in the folder `mail`. The test starts a proxy.
+
+    `prepare` runs in the private network before the nodes start.
+    """
     if os.getuid() != 0 or not isolation.has_namespaces():
         pytest.skip("needs root, for network namespaces")
     names = [[f"m{machine}n{node}.internal.test" for node in range(nodes_each)] for machine in range(machines)]
@@ -70,6 +82,8 @@ def production(directory: Path, settings: Json | None = None, machines: int = 5,
         (directory / "mail").mkdir()
         cluster.configure({"listen.http_port": 0, "mail.url": f"file:{directory}/mail", "mail.from": "tv@example.test"})
         cluster.configure(settings or {})
+        with network.inside():
+            prepare()
         try:
             cluster.start(*cluster.nodes)
             cluster.marquee("schema", "apply")
@@ -78,6 +92,15 @@ def production(directory: Path, settings: Json | None = None, machines: int = 5,
             for log in sorted([*cluster.directory.glob("*.log"), *cluster.directory.glob("proxy/*.log")]):
                 print(f"-- {log.name}", *log.read_text().splitlines()[-8:], sep="\n")
             raise
+
+
+@contextmanager
+def trusting_browser(bed: Bed, *flags: str) -> Iterator[Browser]:
+    """It trusts the proxy's certificate, and not the nodes'."""
+    command = ["openssl", "pkey", "-in", f"{bed.proxies.certificate}.key", "-pubout", "-outform", "der"]
+    pin = base64.b64encode(hashlib.sha256(subprocess.check_output(command)).digest()).decode()
+    with browser(flags=[f"--ignore-certificate-errors-spki-list={pin}", *flags]) as device:
+        yield device
 
 
 def clip(file: Path, seconds: int, size: str, rate: int = 6) -> Path:

@@ -1,19 +1,28 @@
 """A browser that reaches only the load balancer: from an upload to a receipt, and through restarts and a kill."""
 
-import base64
-import hashlib
 import json
 import re
-import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
-from browser import browser
 from cluster import request
 from pages import plays, sign_in, sign_up, video
-from production import LEAK, MEDIA, PASSWORD, SITE, Viewer, api, clip, emailed_link, fetch, media_files, production
+from production import (
+    LEAK,
+    MEDIA,
+    PASSWORD,
+    SITE,
+    Viewer,
+    api,
+    clip,
+    emailed_link,
+    fetch,
+    media_files,
+    production,
+    trusting_browser,
+)
 from test_console import PASSWORD as STAFF_PASSWORD
 from test_desk import open_desk
 from test_pages import has_no_faults
@@ -41,10 +50,7 @@ WITNESS = """{
 
 @contextmanager
 def outside_browser(bed):
-    """It trusts the proxy's certificate, and not the nodes'."""
-    command = ["openssl", "pkey", "-in", f"{bed.proxies.certificate}.key", "-pubout", "-outform", "der"]
-    pin = base64.b64encode(hashlib.sha256(subprocess.check_output(command)).digest()).decode()
-    with browser(flags=[f"--ignore-certificate-errors-spki-list={pin}"]) as device:
+    with trusting_browser(bed) as device:
         device.devtools("Page.addScriptToEvaluateOnNewDocument", source=WITNESS)
         yield device
 
