@@ -16,6 +16,7 @@ public struct PeerProbation: Sendable {
     /// The first and the last of the messages that were turned away without a long gap.
     var refused: ClosedRange<Instant>?
     var doubt: Doubt?
+    var connectionLostAt: Instant?
   }
 
   /// So many falls within the window are flapping.
@@ -36,6 +37,9 @@ public struct PeerProbation: Sendable {
     records[hostID] = Record(generation: generation, falls: falls.suffix(Self.maxFalls))
   }
 
+  /// A peer that is kept down is not steady yet.
+  public mutating func connectionLost(to hostID: UUID, now: Instant) { records[hostID]?.connectionLostAt = now }
+
   /// A message has come from a peer that is down.
   /// - Parameters:
   ///   - isReachable: false if this node's last connection to it has failed.
@@ -50,7 +54,8 @@ public struct PeerProbation: Sendable {
     if let refused = record.refused, record.doubt == doubt, now - refused.upperBound < Self.maxGap {
       since = refused.lowerBound
     }
-    let isAdmitted = isReachable && (isNeeded || record.falls.count < Self.maxFalls || now - since >= Self.steadyTime)
+    let isSteady = now - max(since, record.connectionLostAt ?? since) >= Self.steadyTime
+    let isAdmitted = isReachable && (isNeeded || record.falls.count < Self.maxFalls || isSteady)
     record.refused = isAdmitted ? nil : since...now
     record.doubt = doubt
     records[hostID] = record

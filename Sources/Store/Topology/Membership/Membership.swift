@@ -145,6 +145,7 @@ public final class Membership {
 
   public func connectionLost(to host: UUID) {
     awaitingConnection[host] = nil
+    probation.connectionLost(to: host, now: world.clock.now)
     step { $0.connectionLost(host, into: &$1) }
     judged(host)
   }

@@ -42,6 +42,13 @@ import Testing
     #expect(admitted(Array(20...25) + Array(40...60)) == 50)
   }
 
+  @Test mutating func aShortCutBeginsTheWaitAgain() {
+    fall(0, 5, 10)
+    #expect(admitted(Array(11...14)) == nil)
+    probation.connectionLost(to: peer, now: at(17))
+    #expect(admitted(Array(18...40)) == 27)
+  }
+
   @Test mutating func rareFallsARestartAndAMissingQuorumNeedNoWait() {
     fall(0, 40, 80)
     #expect(admitted([81]) == 81)
