@@ -32,6 +32,8 @@ public final class Joiner {
   private var isJoining = false
   /// This node could not store its share.
   private var isUnable = false
+  /// Then its data directory is not new, even if all tables have been dropped since.
+  private var hasHeldRows = false
   /// The request has been logged.
   private var hasAsked = false
   /// That of the metadata that omits this node.
@@ -47,6 +49,13 @@ public final class Joiner {
     self.reports = reports
     self.metadata = metadata
     self.log = log
+    hasHeldRows = holdsRows
+    metadata.observe { [weak self] _ in if let self, !hasHeldRows { hasHeldRows = holdsRows } }
+  }
+
+  private var holdsRows: Bool {
+    let snapshot = metadata.snapshot
+    return snapshot.schema.hasTables && snapshot.topology.ids.contains(snapshot.localHostID)
   }
 
   func start(reporting report: @escaping (Event) -> Void) { self.report = report }
@@ -60,13 +69,12 @@ public final class Joiner {
   /// Newer metadata does not list this node.
   func noteOmitted(from cluster: ClusterMetadata) {
     // A node that holds rows and is omitted belongs to another cluster, which continues as it is.
-    let snapshot = metadata.snapshot
-    isLeftOut = !(snapshot.schema.hasTables && snapshot.topology.ids.contains(snapshot.localHostID))
+    isLeftOut = !holdsRows
     guard isLeftOut else { return }
     clusterLevel = max(clusterLevel, cluster.level)
     guard let previous = previousOwnerOfAddress(in: cluster.topology) else { return join() }
     // In still newer metadata that host may have left.
-    if reports.isNewest(cluster.epoch) { report?(.addressTaken(by: previous)) }
+    if !hasHeldRows, reports.isNewest(cluster.epoch) { report?(.addressTaken(by: previous)) }
   }
 
   /// Newer metadata lists this node, as a member or as one that has left.
