@@ -1,4 +1,5 @@
-// For how long this node has lacked a quorum. It survives a restart, because that makes the replica no less stale.
+// For how long this node has lacked a quorum. The time that it was stopped or paused counts, because its replica is
+// that stale.
 
 import Base
 import Storage
@@ -8,6 +9,9 @@ import World
 struct OutageClock {
   private static let key = Array("quorum-at".utf8)
   private static let saveInterval = Duration.seconds(60)
+  private static let minPause = Duration.seconds(5)
+  private static let reconnectTime = Duration.seconds(2)
+  private static let detectionTime = Duration.seconds(10)
   /// Far above any grace period.
   private static let maxAgeSeconds: Int64 = 365 * 86_400
 
@@ -15,6 +19,8 @@ struct OutageClock {
   private let clock: any Clock
   private var lostAt: Instant?
   private var savedAt: Instant?
+  private var notedAt: Instant?
+  private var lastPause: ClosedRange<Instant>?
 
   init(store: Store, clock: any Clock) {
     self.store = store
@@ -25,9 +31,22 @@ struct OutageClock {
     lostAt = clock.now - .seconds(min(max(0, clock.wallSeconds &- seconds), Self.maxAgeSeconds))
   }
 
-  var age: Duration? { lostAt.map { clock.now - $0 } }
+  /// Nil also just after a pause of the process, when peers may only seem down and old requests wait in its sockets.
+  var age: Duration? {
+    guard let lostAt, pause(endedWithin: Self.reconnectTime) == nil else { return nil }
+    return clock.now - lostAt
+  }
 
-  mutating func note(hasQuorum: Bool) { lostAt = hasQuorum ? nil : (lostAt ?? clock.now) }
+  /// At least once a second.
+  mutating func note(hasQuorum: Bool) {
+    if let notedAt, clock.now - notedAt > Self.minPause { lastPause = notedAt...clock.now }
+    notedAt = clock.now
+    lostAt = hasQuorum ? nil : (lostAt ?? pause(endedWithin: Self.detectionTime)?.lowerBound ?? clock.now)
+  }
+
+  private func pause(endedWithin time: Duration) -> ClosedRange<Instant>? {
+    lastPause.flatMap { clock.now - $0.upperBound < time ? $0 : nil }
+  }
 
   mutating func saveIfDue() {
     guard lostAt == nil, savedAt.map({ clock.now - $0 >= Self.saveInterval }) ?? true else { return }
