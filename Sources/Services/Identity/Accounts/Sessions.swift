@@ -79,11 +79,15 @@ struct Sessions {
     return try await grace.run {
       signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
     } orElse: {
-      // No new turn can be stored, so the device keeps its refresh token, or gets the one whose response it lost.
+      // No new turn can be stored, so the device keeps its turn, or gets the one whose response it lost.
       guard let signIn = try await store.lastKnown(shown.userID).signIns.first(where: { $0.id == shown.sessionID }),
         signIn.turn <= shown.turn || isRetry(shown, of: signIn)
       else { return nil }
-      let refresh = signIn.turn <= shown.turn ? token : signedIn(tokens, signIn, shown.userID).refreshToken
+      let now = clock.wallSeconds
+      var next = shown
+      next.turn = max(shown.turn, signIn.turn)
+      next.outage = min(shown.outage?.lowerBound ?? now, now)...now
+      let refresh = tokens.refresh(next, nowSeconds: now)
       let limited = tokens.access(
         shown.userID, signIn.id, lockID: signIn.lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
       let access = SessionAccess(userID: shown.userID, sessionID: signIn.id, access: AccessToken(token: limited))
@@ -91,8 +95,14 @@ struct Sessions {
     }
   }
 
+  /// A rotation that an outage has interrupted may take effect only afterwards, so a retry during the outage counts.
   private func isRetry(_ shown: SessionTokens.Refresh, of signIn: SignIn) -> Bool {
-    shown.turn == signIn.turn - 1 && clock.wallMilliseconds < signIn.usedMilliseconds + Self.refreshAgainMilliseconds
+    guard shown.turn == signIn.turn - 1 else { return false }
+    let end = signIn.usedMilliseconds + Self.refreshAgainMilliseconds
+    if clock.wallMilliseconds < end { return true }
+    guard let outage = shown.outage else { return false }
+    return outage.lowerBound * 1000 < end
+      && signIn.usedMilliseconds < outage.upperBound * 1000 + AccountStore.skewMilliseconds
   }
 
   private func use(_ shown: SessionTokens.Refresh, isRotated: Bool) async throws -> SignIn {
@@ -100,10 +110,12 @@ struct Sessions {
     let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
       guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
       if isRetry(shown, of: signIn) { return (signIn, []) }
+      // The request may have waited at a paused node while its device went on elsewhere.
+      let isAbandoned = RequestContext.current?.hasClientLeft == true
       guard shown.turn == signIn.turn else {
-        return (nil, AccountStore.remove(signIn, record, of: shown.userID))
+        return (nil, isAbandoned ? [] : AccountStore.remove(signIn, record, of: shown.userID))
       }
-      if isRotated { signIn.turn += 1 }
+      if isRotated, !isAbandoned { signIn.turn += 1 }
       signIn.usedMilliseconds = now
       return (signIn, [AccountStore.put(signIn, of: shown.userID)])
     }

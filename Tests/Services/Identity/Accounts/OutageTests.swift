@@ -101,6 +101,17 @@ final class OutageRunner: StatementRunner {
     #expect(try bed.refresh(retried).status == 200)
   }
 
+  @Test(arguments: [0, 100]) func onlyARotationFromBeforeTheRetryIsForgiven(secondsLater: Int) throws {
+    bed.outage.age = .zero
+    let retried = try bed.refresh(phone)
+    bed.pass(.seconds(secondsLater))
+    // The last replica had not heard of this.
+    bed.outage.age = nil
+    #expect(try bed.refresh(phone).status == 200)
+    bed.pass(.seconds(1_000))
+    #expect(try bed.refresh(retried).status == (secondsLater == 0 ? 200 : 403))
+  }
+
   @Test func aStartWithoutAQuorumKeepsToTheLimitAndIsAskedForAgain() throws {
     let sessionID = try #require(phone.json?["session_id"]?.string.flatMap(UUID.init))
     let next = PlayingStream(
