@@ -61,9 +61,12 @@ public struct ProvisionalStreams {
     return (stream, record.streams.contains(stream))
   }
 
-  /// Whether a stream that its account lacks was begun without a quorum. It only chooses between two refusals.
+  /// Whether a stream that its account lacks may have begun without a quorum. It only chooses between two refusals.
   func isUnconfirmed(_ id: UUID, of userID: UUID, lease: String?) async -> Bool {
     guard lease == nil else { return lease == Self.unconfirmedLease }
+    // Its first heartbeat may come before the record does, from a node that is cut off.
+    let age = clock.wallMilliseconds - (TimeUUIDs.milliseconds(of: id) ?? 0)
+    if starts != nil, age < Streams.leaseMilliseconds { return true }
     return (try? await starts?.newest(of: userID))?.contains { $0.stream.id == id } ?? false
   }
 

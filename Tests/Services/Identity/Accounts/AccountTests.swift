@@ -57,7 +57,7 @@ final class AccountBed {
   var isCutOff = false
 
   /// - Parameter routes: of other services.
-  init(with routes: [Route] = [], level: FeatureLevel = .newest) throws {
+  init(with routes: [Route] = [], level: FeatureLevel = .newest, allowsOutageStarts: Bool = false) throws {
     let loop = TestLoop()
     clock = loop.clock
     bed = TestBed(keyspace: nil, clock: loop.clock)
@@ -78,7 +78,7 @@ final class AccountBed {
       watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
       takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
-      outageStarts: OutageStarts(session: available), clock: clock)
+      outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil, clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))

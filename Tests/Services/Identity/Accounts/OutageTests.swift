@@ -37,7 +37,7 @@ final class OutageRunner: StatementRunner {
   private let checks: StreamChecks
 
   init() throws {
-    bed = try AccountBed()
+    bed = try AccountBed(allowsOutageStarts: true)
     television = try bed.signUp()
     phone = try bed.signIn()
     stream = try bed.play("film", on: television)
