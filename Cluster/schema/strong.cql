@@ -66,6 +66,11 @@ CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STAT
 -- One row, which changes after each take-down. Nodes then read the licences of running streams again.
 CREATE TABLE IF NOT EXISTS take_down_version (id INT PRIMARY KEY, version BIGINT);
 
+-- Streams that were begun without a quorum, for three days. Each is checked when the quorum returns.
+CREATE TABLE IF NOT EXISTS outage_starts (user_id UUID, id TIMEUUID, session_id UUID, video_id TEXT, plan TEXT,
+  country TEXT, held_until TIMESTAMP, is_checked BOOLEAN, PRIMARY KEY ((user_id), id)) WITH CLUSTERING ORDER BY (id
+  DESC) AND default_time_to_live = 259200;
+
 -- A title's content key, by the name under which players ask for it.
 CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
 

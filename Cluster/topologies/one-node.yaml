@@ -247,6 +247,8 @@ limits:
   media_pass_s: 600
   # How many seconds running streams and signed-in devices go on without a quorum. 0 turns that off.
   outage_grace_s: 14400
+  # Whether new streams may begin during that time, from the last known plan and rights.
+  outage_starts: false
   # The largest source file.
   upload_mib: 2097152
   # The total size of one uploader's source files that are waiting on this node.
