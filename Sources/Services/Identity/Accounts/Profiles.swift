@@ -167,7 +167,15 @@ struct Profiles {
         .get, "/api/v1/profiles", access: .user, operation: "profiles", summary: "Lists the account's profiles.",
         answers: [(200, "The profiles."), (503, "No replica responded.")],
         result: .response(APIList<KnownProfile>.self)
-      ) { WebResponse(APIList(try await all(of: $0.account.userID))) },
+      ) { request in
+        let profiles = try await all(of: request.account.userID)
+        if profiles.isEmpty, RequestContext.hasLackedQuorum {
+          throw Problem(
+            503, "unavailable", "Too few replicas", "This account has not reached the last one. Retry shortly.",
+            retryAfterSeconds: 1)
+        }
+        return WebResponse(APIList(profiles))
+      },
       Route(
         .post, "/api/v1/profiles", access: .account, operation: "addProfile", summary: "Adds a profile.",
         body: .request(ProfileRequest.self),

@@ -112,6 +112,12 @@ final class OutageRunner: StatementRunner {
     #expect(try bed.refresh(retried).status == (secondsLater == 0 ? 200 : 403))
   }
 
+  @Test func aReplicaThatLacksTheAccountDoesNotSayThatItHasNoProfiles() throws {
+    #expect(bed.bed.error("TRUNCATE marquee.profiles") == "")
+    bed.outage.age = .zero
+    #expect(try bed.ask(.get, "/api/v1/profiles", as: phone).status == 503)
+  }
+
   @Test func aStartWithoutAQuorumKeepsToTheLimitAndIsAskedForAgain() throws {
     let sessionID = try #require(phone.json?["session_id"]?.string.flatMap(UUID.init))
     let next = PlayingStream(
