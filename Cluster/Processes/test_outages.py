@@ -85,6 +85,29 @@ def test_a_film_plays_on_from_a_node_and_an_edge_without_a_quorum(directory):
         assert device.manifest["bookmarks"]["resume_position_ms"] == 7000
 
 
+@pytest.mark.slow
+def test_a_start_without_a_quorum_is_checked_later_and_a_restart_prolongs_nothing(directory):
+    with running_cluster(directory, 3, "limits: {outage_starts: true, outage_grace_s: 15}\n") as cluster:
+        device = Device(cluster)
+        cluster.kill(2)
+        cluster.kill(3)
+        cluster.wait_for_views([1], up=[1])
+        device.refresh()
+        device.play()
+        lease = device.heartbeat()[1]["lease"]
+        assert device.ask("POST", "/downloads", device.start)[0] == 503
+        wait_until(lambda: device.heartbeat()[0] == 503, 30, "the grace period ends")
+        cluster.kill(1)
+        cluster.start(1)
+        assert [device.heartbeat()[0], device.ask("POST", "/playback/manifest", device.start)[0]] == [503, 503]
+
+        cluster.start(2)
+        cluster.wait_for_views([1], up=[1, 2])
+        assert device.heartbeat(lease=lease)[1]["type"].endswith("plan-changed")
+        operate(cluster, "licence", "take-down", "film", "--why", "a court order")
+        wait_until(lambda: "would now be refused" in operate(cluster, "account", "why", EMAIL), 150, "it is checked")
+
+
 def test_a_request_that_its_player_gave_up_does_not_end_the_retry(directory):
     with running_cluster(directory, 3) as cluster:
         device = Device(cluster)
