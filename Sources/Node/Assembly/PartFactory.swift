@@ -162,7 +162,8 @@ final class PartFactory {
   func serialReplica(_ replica: LocalReplica) -> SerialReplica {
     SerialReplica(
       store: store, replica: replica, clock: world.clock, timers: world.timers, finish: { self.node?.finish($0) },
-      canDecide: { self.node?.canDecide($0) ?? true }, isStranded: { self.node?.isStranded($0) ?? false })
+      canDecide: { self.node?.canDecide($0) ?? true }, isStranded: { self.node?.isStranded($0) ?? false },
+      agreedMicroseconds: { self.node?.health.agreedMicroseconds })
   }
 
   func stateSweep(_ replica: SerialReplica, _ calls: SerialCalls, _ metadata: Metadata) -> StateSweep {

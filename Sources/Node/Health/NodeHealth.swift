@@ -12,10 +12,15 @@ import World
 
 /// Loop-bound.
 final class NodeHealth {
+  /// Over a very slow link, clocks cannot be compared at all.
+  private static let maxUncomparedTicks = 3
+
   /// Nil with the embedded store.
   var externalStore: ExternalCluster?
 
   private unowned let node: Node
+  private lazy var timestamps = Timestamps { [unowned node] in node.refusedSkewMicroseconds }
+  private var uncomparedTicks = 0
   private var syncs = StallDetector()
   private var logLines = StallDetector()
   private var loop = LoopLag()
@@ -40,6 +45,7 @@ final class NodeHealth {
     {
       outage.saveIfDue()
     }
+    if !node.membership.vitals.hasComparedClocks, liveCount > 1 { uncomparedTicks += 1 }
     let wasStalled = disk == .stalled
     syncs.sample(node.store.isSyncPending ? node.store.lastSyncedWrite : nil)
     if disk == .stalled, !wasStalled { node.log.error("the disk does not complete a sync") }
@@ -57,6 +63,13 @@ final class NodeHealth {
   }
 
   var isClockWrong: Bool { node.refusedSkewMicroseconds != nil }
+
+  /// Since 1970. Nil from when a starting node meets its first peer until they have compared clocks.
+  var agreedMicroseconds: Int64? {
+    let wall = node.world.clock.wallMicroseconds
+    if node.membership.vitals.hasComparedClocks { return timestamps.agreed(at: wall) }
+    return uncomparedTicks >= Self.maxUncomparedTicks || liveCount == 1 ? wall : nil
+  }
 
   /// A starting node first compares its clock with a peer's, unless it finds none.
   var mayRunJobs: Bool {

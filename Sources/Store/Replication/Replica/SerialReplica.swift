@@ -78,13 +78,16 @@ public final class SerialReplica {
   let canDecide: (PaxosPlace) -> Bool
   /// Whether too few could decide even if all lived, as long as others have not fetched its rows.
   let isStranded: (PaxosPlace) -> Bool
+  /// The cluster's time, since 1970. Nil while a starting node has not compared its clock.
+  private let agreedMicroseconds: () -> Int64?
 
   /// - Parameter maxKnown: partitions whose state is kept in memory.
   public init(
     store: Store, replica: LocalReplica, clock: any Clock, timers: any Timers, maxKnown: Int = 16_384,
     finish: @escaping (PaxosPlace) -> Void, canDecide: @escaping (PaxosPlace) -> Bool,
-    isStranded: @escaping (PaxosPlace) -> Bool
+    isStranded: @escaping (PaxosPlace) -> Bool, agreedMicroseconds: @escaping () -> Int64?
   ) {
+    self.agreedMicroseconds = agreedMicroseconds
     self.finish = finish
     self.canDecide = canDecide
     self.isStranded = isStranded
@@ -214,7 +217,7 @@ public final class SerialReplica {
   /// Answers when the rows are stored.
   func learn(_ decision: Decision, completion: @escaping (Result<Acknowledgement, PeerFailure>) -> Void) {
     do throws(PeerFailure) {
-      try check(decision.proposal.ballot)
+      try check(decision.proposal.ballot, at: agreedMicroseconds() ?? clock.wallMicroseconds)
       try replica.check(decision.place.table, decision.place.incarnation)
       try learn(decision.proposal, try entry(decision.place), completion: completion)
     } catch { completion(.failure(error)) }
@@ -246,8 +249,14 @@ public final class SerialReplica {
     if entry.state.accepted == nil { close(entry) }
   }
 
+  /// A promise far ahead would keep this replica from voting until that time, and later for all partitions.
   private func check(_ ballot: Ballot) throws(PeerFailure) {
-    guard ballot.microseconds <= clock.wallMicroseconds + Ballot.maxAheadMicroseconds else {
+    guard let now = agreedMicroseconds() else { throw .failed("this node has not compared its clock yet") }
+    try check(ballot, at: now)
+  }
+
+  private func check(_ ballot: Ballot, at now: Int64) throws(PeerFailure) {
+    guard ballot.microseconds <= now + Ballot.maxAheadMicroseconds else {
       throw .failed("ballot \(ballot.microseconds) is more than a day ahead of this node's clock")
     }
   }

@@ -72,7 +72,7 @@ final class RepairNode {
       isOnlyReplica: { _ in false }, isQuarantineReadable: { true })
     let serial = SerialReplica(
       store: store, replica: local, clock: net.clock, timers: net.timers, finish: { _ in }, canDecide: { _ in true },
-      isStranded: { _ in false })
+      isStranded: { _ in false }, agreedMicroseconds: { [clock = net.clock] in clock.wallMicroseconds })
     try serial.load()
     let calls = ReplicaCalls(
       peers: peers, replica: local,

@@ -15,6 +15,7 @@ private final class SerialBed {
   let bench: ReplicaBench
   lazy var replica = makeReplica(maxKnown: 10)
   var canDecide = true
+  var hasComparedClocks = true
   var half: [PaxosPlace] = []
   var place: PaxosPlace { PaxosPlace(table: bench.table.id, incarnation: 5, key: PartitionKey(1)) }
 
@@ -27,7 +28,8 @@ private final class SerialBed {
     SerialReplica(
       store: bench.store, replica: bench.replica, clock: bench.clock, timers: bench.timers, maxKnown: maxKnown,
       finish: { [unowned self] in half.append($0) }, canDecide: { [unowned self] _ in canDecide },
-      isStranded: { _ in false })
+      isStranded: { _ in false },
+      agreedMicroseconds: { [unowned self] in hasComparedClocks ? bench.clock.wallMicroseconds : nil })
   }
 
   func reopen() throws {
@@ -87,6 +89,14 @@ private final class SerialBed {
 }
 
 @Suite struct SerialReplicaTests {
+  @Test func nothingIsPromisedByAClockThatWasNotCompared() throws {
+    let bench = try SerialBed()
+    bench.hasComparedClocks = false
+    #expect(bench.prepare(9) == nil)
+    bench.hasComparedClocks = true
+    #expect(bench.prepare(1)?.isPromised == true)
+  }
+
   @Test func aPromiseOutlivesThePower() throws {
     let bed = try SerialBed()
     #expect(bed.prepare(5)?.isPromised == true)
