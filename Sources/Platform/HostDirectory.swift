@@ -12,7 +12,7 @@ final class HostDirectory: EncodingDirectory {
 
   var replicationFactor: Int { host.replicationFactor }
   var featureLevel: FeatureLevel { host.featureLevel }
-  var isRestoring: Bool { host.isRestoring }
+  var mustWait: Bool { host.isRestoring || host.liveAddress(of: host.hostID) == nil }
 
   func members() -> [MediaNode] {
     host.members.map {

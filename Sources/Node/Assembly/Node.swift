@@ -294,7 +294,7 @@ public final class Node {
       health.tick()
       handOver()
       levelRaiser.raiseIfDue()
-      snapshots.tick()
+      if health.mayRunJobs { snapshots.tick() }
       snapshotEraser.tick()
       droppedColumns.tick()
     }

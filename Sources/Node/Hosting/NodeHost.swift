@@ -95,7 +95,8 @@ final class NodeHost: ServiceHost {
   }
 
   func liveAddress(of hostID: UUID) -> String? {
-    node.health.takesWork(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
+    if hostID == self.hostID, node.health.isClockWrong { return nil }
+    return node.health.takesWork(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
   }
 
   func mediaOrigin(at address: String) -> String? {

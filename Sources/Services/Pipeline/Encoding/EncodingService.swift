@@ -86,7 +86,7 @@ public final class EncodingService: Service {
     try? await world.disk.remove(context.paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
-      while context.directory.isRestoring { do { try await world.spawner.sleep(pause) } catch { return } }
+      while context.directory.mustWait { do { try await world.spawner.sleep(pause) } catch { return } }
       do throws(QueryFailure) {
         try await worker.round()
         if world.clock.now >= firstAssignment { try await scheduler.round() }

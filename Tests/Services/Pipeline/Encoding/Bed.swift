@@ -155,7 +155,7 @@ extension TestBed {
 }
 
 final class Members: EncodingDirectory {
-  let isRestoring = false
+  let mustWait = false
   var nodes: [MediaNode]
   var replicationFactor = 2
   var featureLevel = FeatureLevel.newest
