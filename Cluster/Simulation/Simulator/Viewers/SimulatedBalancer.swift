@@ -1,4 +1,4 @@
-// A load balancer with active health checks, as the supplied HAProxy file sets one up. It repeats no request.
+// A load balancer with active health checks, as the supplied HAProxy file sets one up.
 
 import Base
 import World
@@ -49,13 +49,19 @@ final class SimulatedBalancer {
     failedReadyChecks[node] = isReady ? 0 : failedReadyChecks[node] + 1
   }
 
-  /// - Parameter affinity: chooses the node; nil for round robin.
+  /// - Parameter affinity: a heartbeat's, which chooses its node; nil for round robin.
   func send(_ request: ViewerRequest, affinity: Int? = nil) async -> ViewerAnswer {
     var nodes = addresses.indices.filter { failedQuorumChecks[$0] < Self.maxFailedChecks }
-    if nodes.isEmpty { nodes = addresses.indices.filter { failedReadyChecks[$0] < Self.maxFailedChecks } }
+    let hasQuorum = !nodes.isEmpty
+    if !hasQuorum { nodes = addresses.indices.filter { failedReadyChecks[$0] < Self.maxFailedChecks } }
     guard !nodes.isEmpty else { return ViewerAnswer(status: 503) }
-    if affinity == nil { turn += 1 }
-    return await send(request, to: nodes[(affinity ?? turn) % nodes.count])
+    if let affinity, hasQuorum { return await send(request, to: nodes[affinity % nodes.count]) }
+    turn += 1
+    var answer = ViewerAnswer(status: 503)
+    for place in turn..<turn + (affinity == nil ? 1 : nodes.count) where answer.status == 503 {
+      answer = await send(request, to: nodes[place % nodes.count])
+    }
+    return answer
   }
 
   func send(_ request: ViewerRequest, to node: Int) async -> ViewerAnswer {
