@@ -73,6 +73,7 @@ TARGETS = {
             "Sources/Store/Language/Query/ConditionalOrder.swift",
             "Sources/Store/Language/Query/Sharing/SharedReadMessages.swift",
             "Sources/Store/Language/Query/Sharing/SharedPage.swift",
+            "Sources/Store/Language/Query/LastKnown/RecallMessages.swift",
             "Sources/Store/Topology/Membership/RelayedPush.swift",
             "Sources/Store/Replication/Replica/LogCapture.swift",
             "Sources/Node/Snapshots/SnapshotQueries.swift",
