@@ -131,4 +131,6 @@ def test_a_watched_stream_can_end_with_fewer_nodes_than_a_quorum(directory):
         assert [player.beat(1)[0] for _ in range(4)] == [200] * 4
         cqlsh(1, "-e", alter.format("marquee_strong", 3))
         assert ask(1, "DELETE", f"/streams/{player.names['playback_session_id']}", token=player.token)[0] == 204
+        # The documented bound.
+        time.sleep(1)
         assert player.beat(1)[0] == 409

@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 from pathlib import Path
 
 import harness
@@ -72,6 +73,8 @@ def test_playback_enforces_the_limits_of_plans_that_share_a_tier(directory):
 
         def switch(plan):
             customer.do("PUT", "/subscription", {"plan_id": plan})
+            # The documented bound for heartbeats.
+            time.sleep(1)
 
         switch("free")
         player = Player(token)
@@ -96,6 +99,7 @@ def test_playback_enforces_the_limits_of_plans_that_share_a_tier(directory):
         switch("free")
         operate(cluster, "billing", "skip", "ada@example.org", "31")
         assert customer.do("POST", "/refresh")["plan_id"] == "free"
+        time.sleep(1)
         status, problem = player.beat(1)
         assert status == 409 and "plan-changed" in problem["type"]
         assert "no discrepancies" in audit_at_rest(cluster)
