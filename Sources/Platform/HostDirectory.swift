@@ -12,7 +12,8 @@ final class HostDirectory: EncodingDirectory {
 
   var replicationFactor: Int { host.replicationFactor }
   var featureLevel: FeatureLevel { host.featureLevel }
-  var mustWait: Bool { host.isRestoring || host.liveAddress(of: host.hostID) == nil }
+  var isRestoring: Bool { host.isRestoring }
+  var isClockWrong: Bool { host.liveAddress(of: host.hostID) == nil }
 
   func members() -> [MediaNode] {
     host.members.map {

@@ -15,8 +15,9 @@ public protocol EncodingDirectory: MediaDirectory {
   /// How many replicas that keyspace has, over all datacenters.
   var replicationFactor: Int { get }
   var featureLevel: FeatureLevel { get }
-  /// Whether the cluster is being restored, so that its tables are incomplete, or this node's clock is wrong.
-  var mustWait: Bool { get }
+  /// Whether the cluster is being restored, so that its tables are incomplete.
+  var isRestoring: Bool { get }
+  var isClockWrong: Bool { get }
 }
 
 /// Loop-bound.

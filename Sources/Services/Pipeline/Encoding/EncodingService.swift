@@ -86,7 +86,11 @@ public final class EncodingService: Service {
     try? await world.disk.remove(context.paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
-      while context.directory.mustWait { do { try await world.spawner.sleep(pause) } catch { return } }
+      while context.directory.isRestoring || context.directory.isClockWrong {
+        // A wrong clock holds the background job, but a node must be able to leave because of it.
+        if !context.directory.isRestoring, holdings.isOwing { try? await holdings.keep() }
+        do { try await world.spawner.sleep(pause) } catch { return }
+      }
       do throws(QueryFailure) {
         try await worker.round()
         if world.clock.now >= firstAssignment { try await scheduler.round() }

@@ -155,7 +155,8 @@ extension TestBed {
 }
 
 final class Members: EncodingDirectory {
-  let mustWait = false
+  let isRestoring = false
+  let isClockWrong = false
   var nodes: [MediaNode]
   var replicationFactor = 2
   var featureLevel = FeatureLevel.newest
