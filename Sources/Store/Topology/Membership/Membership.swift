@@ -93,6 +93,12 @@ public final class Membership {
   private func receive(_ message: NodeStates, from: UUID) {
     peers.heard(from: from)
     guard admits(message, from: from) else { return }
+    // A node that missed the push of its own removal learns of it from this node's epoch.
+    if hasLeft(from), message.probe?.wantsReply == true,
+      let sender = message.states.first(where: { $0.member.hostID == from })
+    {
+      sendLocal(to: sender.member)
+    }
     // Some may not know yet who has left. And what is said of a life to come could not be outlived.
     let last = world.clock.wallSeconds + Self.maxAheadSeconds
     var message = message
