@@ -23,6 +23,8 @@ public struct IndexLookup: Equatable, Sendable {
   /// From the last position to the first. Only for a single term.
   public var isReversed = false
   public var limit: Int
+  /// As `ReadCommand.isMajorityRead`.
+  public var isMajorityRead = false
 
   public init(_ indexer: Indexer, tokens: TokenRange = .all, terms: Terms, positions: [ClusteringRange], limit: Int) {
     table = indexer.table.id
@@ -36,7 +38,9 @@ public struct IndexLookup: Equatable, Sendable {
 
   /// A scan of the same rows. A replica that could not answer it cannot answer the lookup.
   public var scan: ReadCommand {
-    ReadCommand(table: table, incarnation: incarnation, scope: .range(tokens, after: nil), nowInSeconds: 0)
+    var scan = ReadCommand(table: table, incarnation: incarnation, scope: .range(tokens, after: nil), nowInSeconds: 0)
+    scan.isMajorityRead = isMajorityRead
+    return scan
   }
 }
 
@@ -88,6 +92,7 @@ extension IndexLookup: ByteCodable {
     }
     writer.flag(isReversed)
     writer.count(limit)
+    if isMajorityRead { writer.flag(true) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -109,6 +114,7 @@ extension IndexLookup: ByteCodable {
     }
     isReversed = try reader.flag()
     limit = max(1, try reader.count(max: Self.maxLimit))
+    if !reader.isAtEnd { isMajorityRead = try reader.flag() }
   }
 }
 

@@ -88,6 +88,9 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
   public var columns: [UInt16]?
   /// The coordinator's clock in seconds since 1970: what has expired is judged by it alone, or replicas would differ.
   public var nowInSeconds: Int64
+  /// Whether most replicas are read, so that the result must include every acknowledged lightweight transaction.
+  /// Nodes before 0.5.0 ignore it.
+  public var isMajorityRead = false
 
   public init(
     table: UUID, incarnation: UInt32, scope: Scope, ranges: [ClusteringRange] = [.all], isReversed: Bool = false,
@@ -147,7 +150,8 @@ extension ReadCommand {
       writer.lengthPrefixed(range.start)
       writer.lengthPrefixed(range.end)
     }
-    writer.uint8((isReversed ? 1 : 0) | (wantsStatics ? 2 : 0) | (columns != nil ? 4 : 0))
+    let majority: UInt8 = isMajorityRead ? 8 : 0
+    writer.uint8((isReversed ? 1 : 0) | (wantsStatics ? 2 : 0) | (columns != nil ? 4 : 0) | majority)
     writer.varint(UInt64(rowLimit))
     writer.varint(UInt64(rowLimitPerPartition))
     writer.int64(nowInSeconds)
@@ -199,6 +203,7 @@ extension ReadCommand {
       table: table, incarnation: incarnation, scope: scope, ranges: ranges, isReversed: flags & 1 != 0,
       wantsStatics: flags & 2 != 0, rowLimit: rowLimit, rowLimitPerPartition: perPartition,
       columns: flags & 4 != 0 ? try Self.decodeColumns(from: &reader) : nil, nowInSeconds: now)
+    isMajorityRead = flags & 8 != 0
   }
 
   private static func decodeColumns(from reader: inout ByteReader) throws(DecodeError) -> [UInt16] {

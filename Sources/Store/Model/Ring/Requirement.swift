@@ -40,6 +40,8 @@ public struct Requirement: Equatable, Sendable {
   /// Whether an answer from that datacenter counts.
   @inline(always)
   public func counts(_ datacenter: Int) -> Bool { only == nil || only == datacenter }
+
+  public func isMajority(of replicaCount: Int) -> Bool { 2 * total > replicaCount }
 }
 
 /// How many copies a keyspace asks for: what levels count by.

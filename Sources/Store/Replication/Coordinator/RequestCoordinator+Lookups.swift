@@ -54,7 +54,10 @@ extension RequestCoordinator {
     let parts = map.parts(of: request.lookup.tokens)
     let isStepwise = request.isInTokenOrder && map.members.count > Self.firstStepHosts
     let count = isStepwise ? Self.firstStep(of: parts) : parts.count
-    lookUp(request, inFirst: count, of: parts, map, LookupAnswers(request, self)) { [self] result in
+    var sent = request
+    sent.lookup.isMajorityRead = map.requirement(request.consistency, local: localDatacenter(map))
+      .isMajority(of: parts.first?.replicas.count ?? 0)
+    lookUp(request, inFirst: count, of: parts, map, LookupAnswers(sent, self)) { [self] result in
       guard case .failure(let failure) = result else { return completion(result) }
       if case .readFailure(_, _, _, let refusals, _) = failure,
         askAgain(behind: refusals, tries: tries, { self.lookUp(request, tries: tries + 1, completion: completion) })

@@ -63,8 +63,9 @@ extension RequestCoordinator {
     let requirement =
       request.asksAll ? Requirement(total: indices.count) : map.requirement(request.consistency, local: local)
     let (speculation, latency) = speculation(request.command, isPossible: indices.count > requirement.total, now: now)
-    reading[SerialKey(id)] = Reading(
-      request: request, tries: tries, started: now, latency: latency, completion: completion)
+    var read = Reading(request: request, tries: tries, started: now, latency: latency, completion: completion)
+    read.request.command.isMajorityRead = requirement.isMajority(of: indices.count)
+    reading[SerialKey(id)] = consume read
     if request.trace != nil { tracedCount += 1 }
     if request.asksAll { fetchCount += 1 }
     var replicas = nearestFirst(map, indices, local: local)

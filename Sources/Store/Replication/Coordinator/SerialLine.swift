@@ -374,7 +374,9 @@ final class SerialLine {
     let level =
       consistency == .any ? nil : coordinator.electorate(ended[0].keyspace, place.key.token, consistency)
     let hosts = (level ?? electorate).voters.map(\.hostID)
-    guard let level, !level.isEnough(accepted) else {
+    // A datacenter that is cut off still decides at LOCAL_SERIAL, but its replicas then hold no read back.
+    let isRegional = ended[0].level == .localSerial && Set(electorate.voters.map(\.datacenter)).count > 1
+    guard let level, isRegional || !level.isEnough(accepted) else {
       for host in hosts where accepted.contains(host) { coordinator.serial?.decided(place, proposal.ballot, at: host) }
       tell(proposal, hosts.filter { !accepted.contains($0) }) { _, _ in }
       return answer(nil)

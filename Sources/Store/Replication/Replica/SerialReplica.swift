@@ -23,6 +23,13 @@ public final class SerialReplica {
   /// Longer keys and changes are read from the disk again.
   private static let maxKnownBytes = 2048
 
+  struct Reader {
+    /// It goes on waiting while this node sees no quorum.
+    let needsOutcome: Bool
+    /// Given whether it may read.
+    let resume: (Bool) -> Void
+  }
+
   /// One partition's.
   final class Entry {
     let place: PaxosPlace
@@ -41,8 +48,8 @@ public final class SerialReplica {
     var writing = 0
     /// Proposers' reads that wait for those.
     var proposers: [() -> Void] = []
-    /// Clients' reads that wait for the decision; given whether there is one, or can be none.
-    var readers: [(Bool) -> Void] = []
+    /// Clients' reads that wait for the decision.
+    var readers: [Reader] = []
     /// Times that those were let go.
     var releases = 0
 
@@ -74,7 +81,7 @@ public final class SerialReplica {
   var dropped: Set<UInt32> = []
   /// Brings to its end what whoever proposed it has left half done.
   let finish: (PaxosPlace) -> Void
-  /// Whether a quorum lives, without which nothing is decided, and nobody can have been told of it.
+  /// Whether this node sees a quorum. Other nodes may see one when it does not.
   let canDecide: (PaxosPlace) -> Bool
   /// Whether too few could decide even if all lived, as long as others have not fetched its rows.
   let isStranded: (PaxosPlace) -> Bool
@@ -263,7 +270,8 @@ public final class SerialReplica {
 
   // MARK: Reads
 
-  /// Has a read wait until what is accepted here of its rows now is decided and written, or cannot be.
+  /// Has a read wait until what is accepted here of its rows now is decided and written. While this node sees no
+  /// quorum, a read of a minority of replicas goes ahead, so that it stays available.
   /// - Parameters:
   ///   - isFetch: who asks will take part in decisions by what it reads, so it is not let go while nodes are away.
   ///   - read: given false where it took too long, and nobody knows what there is to read.
@@ -281,16 +289,18 @@ public final class SerialReplica {
       awaited = all.values.filter { $0.place.table == command.table && range.contains($0.place.key.token) }
       awaited.sort { PartitionKey.precedes($0.place.key, $1.place.key) }
     }
-    awaited.removeAll { $0.writing == 0 && (isFetch ? isStranded($0.place) : !canDecide($0.place)) }
+    let needsOutcome = command.isMajorityRead && !isFetch
+    awaited.removeAll { $0.writing == 0 && !needsOutcome && (isFetch ? isStranded($0.place) : !canDecide($0.place)) }
     guard !awaited.isEmpty else { return false }
     var left = awaited.count
     var isKnown = true
     for entry in awaited {
-      entry.readers.append { [self] in
+      let reader = Reader(needsOutcome: needsOutcome) { [self] in
         isKnown = isKnown && $0 && (!isFetch || canDecide(entry.place))
         left -= 1
         if left == 0 { read(isKnown) }
       }
+      entry.readers.append(reader)
       if entry.readers.count == 1 { askAgain(for: entry, since: clock.now, entry.releases) }
     }
     return true
@@ -316,9 +326,13 @@ public final class SerialReplica {
       guard entry.releases == releases else { return }
       sometimes("read waits for who died")
       guard clock.now < start + Self.maxHold else { return release(entry, isKnown: false) }
-      if entry.writing == 0 {
-        guard canDecide(entry.place) else { return release(entry) }
+      if entry.writing == 0, canDecide(entry.place) {
         bringToEnd(entry)
+      } else if entry.writing == 0 {
+        let others = entry.readers.filter { !$0.needsOutcome }
+        guard others.count < entry.readers.count else { return release(entry) }
+        entry.readers.removeAll { !$0.needsOutcome }
+        for reader in others { reader.resume(true) }
       }
       askAgain(for: entry, since: start, releases)
     }
@@ -328,7 +342,7 @@ public final class SerialReplica {
     entry.releases += 1
     let readers = entry.readers
     entry.readers = []
-    for read in readers { read(isKnown) }
+    for reader in readers { reader.resume(isKnown) }
   }
 
   // MARK: Looking after

@@ -19,12 +19,14 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   lazy var coordinator = RequestCoordinator(
     topology: self, transport: self, batchlog: self, clock: clock, timers: timers, clockSkew: { nil })
   var copies = 3
+  var hasTwoDatacenters = false
   var states = [UUID: Acceptor](uniqueKeysWithValues: SerialBed.hosts.map { ($0, Acceptor()) })
   /// What the replicas hold: a row for each.
   var rows: [UInt8] = []
   var timestamp: Int64 = 1
   var waiting: [() -> Void] = []
   var asked: [String] = []
+  var learned: [UUID] = []
 
   init() { coordinator.serial = self }
 
@@ -32,14 +34,16 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   var localDatacenter: String { "dc1" }
   func isAlive(_ hostID: UUID) -> Bool { true }
   func speculativeRetry(table: UUID) -> String? { nil }
-  func replicaMap(keyspace: String) -> ReplicaMap? { maps[copies] }
-  private let maps = [2, 3, 5].reduce(into: [:]) { $0[$1] = SerialBed.map(copies: $1) }
-  private static func map(copies: Int) -> ReplicaMap {
+  func replicaMap(keyspace: String) -> ReplicaMap? { hasTwoDatacenters ? regionalMap : maps[copies] }
+  private let maps = [2, 3, 5].reduce(into: [:]) { $0[$1] = SerialBed.map(.simple($1)) }
+  private let regionalMap = SerialBed.map(.networkTopology(["dc1": 2, "dc2": 1]), lastDatacenter: "dc2")
+  private static func map(_ placement: Placement, lastDatacenter: String = "dc1") -> ReplicaMap {
     let members = hosts.map {
       Member(
-        hostID: $0, address: "n\($0.low)", datacenter: "dc1", rack: "r1", tokens: Member.tokens(for: $0, count: 4))
+        hostID: $0, address: "n\($0.low)", datacenter: $0 == hosts[2] ? lastDatacenter : "dc1", rack: "r1",
+        tokens: Member.tokens(for: $0, count: 4))
     }
-    return TokenRing(members: members).replicaMap(.simple(copies))
+    return TokenRing(members: members).replicaMap(placement)
   }
 
   func prepare(
@@ -68,7 +72,10 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
 
   func learn(
     _ decision: Decision, at hostID: UUID, completion: @escaping (Result<Acknowledgement, PeerFailure>) -> Void
-  ) { completion(.success(Acknowledgement())) }
+  ) {
+    learned.append(hostID)
+    completion(.success(Acknowledgement()))
+  }
 
   func read(
     _ request: SerialRead, at hostID: UUID, completion: @escaping (Result<ReadResponse, PeerFailure>) -> Void
@@ -89,7 +96,9 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   ) {
     let command = ReadCommand(
       table: UUID(high: 5, low: 5), incarnation: 1, scope: .partition(Self.key), nowInSeconds: 0)
-    let request = SerialRequest(keyspace: "k", command: command, isLocal: false, consistency: .any) { found, _ in
+    let request = SerialRequest(
+      keyspace: "k", command: command, isLocal: hasTwoDatacenters, consistency: hasTwoDatacenters ? .localQuorum : .any
+    ) { found, _ in
       let count = found.partitions.first?.entries.count ?? 0
       let cell = Cell(column: 1, timestampMicroseconds: 1, value: [UInt8](repeating: 0, count: bytes()))
       let entries = bytes() == 0 ? [] : [Entry.row(clustering: [9], Row(cells: [cell]))]
@@ -122,6 +131,15 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
 }
 
 @Suite struct SerialLineTests {
+  @Test func aLocalTransactionIsAcknowledgedOnceItsDatacenterHasTheRows() {
+    let bed = SerialBed()
+    bed.hasTwoDatacenters = true
+    var learned: Set<UUID> = []
+    bed.change({ _ in true }, done: { _ in learned = Set(bed.learned) })
+    while !bed.waiting.isEmpty { bed.deliver() }
+    #expect(learned.isSuperset(of: SerialBed.hosts.prefix(2)))
+  }
+
   /// What came while the rows were on their way may have begun after another node has changed them.
   @Test func whoIsRefusedIsRefusedByRowsOfItsOwnTime() {
     let bed = SerialBed()

@@ -158,6 +158,25 @@ private final class SerialBed {
     #expect(isHeld() == [false, false])
   }
 
+  @Test(arguments: [false, true])
+  func aMajorityReadWaitsAlthoughThisReplicaSeesNoQuorum(seesOneAtFirst: Bool) throws {
+    let bed = try SerialBed()
+    var command = ReadCommand(
+      table: bed.place.table, incarnation: bed.place.incarnation, scope: .partition(bed.place.key), nowInSeconds: 0)
+    #expect(bed.accept(bed.proposal(5))?.isAccepted == true)
+    bed.canDecide = seesOneAtFirst
+    var finished: [String] = []
+    if !bed.replica.hold(command, { finished.append("one \($0)") }) { finished.append("one true") }
+    command.isMajorityRead = true
+    #expect(bed.replica.hold(command) { finished.append("quorum \($0)") })
+    bed.canDecide = false
+    bed.pass(.seconds(1))
+    #expect(finished == ["one true"])
+    bed.replica.learn(bed.place, SerialBed.ballot(5))
+    bed.bench.store.endTick()
+    #expect(finished == ["one true", "quorum true"])
+  }
+
   /// Its client was told, and the rows are in the tick's batch.
   @Test func aReadWaitsForRowsThatAreBeingWritten() throws {
     let bed = try SerialBed()
