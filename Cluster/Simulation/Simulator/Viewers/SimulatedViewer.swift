@@ -28,6 +28,8 @@ final class SimulatedViewer {
   var revocation: Revocation?
   var revokedAt: Double?
   var wish: ViewerHistory.Action? = .start
+  /// Whether it gives up its first try at a start after a second.
+  var isImpatient = false
   private unowned let run: ViewerRun
   private var accessToken = ""
   private var refreshToken: String
@@ -176,7 +178,7 @@ final class SimulatedViewer {
   private func attempt(_ action: ViewerHistory.Action, _ request: ViewerRequest, number: Int) async -> ViewerAnswer {
     var request = request
     request.token = accessToken
-    request.timeout = .seconds(3 + 2 * number)
+    request.timeout = .seconds(isImpatient && action == .start && number == 1 ? 1 : 3 + 2 * number)
     let began = now
     let answer =
       revocation == nil

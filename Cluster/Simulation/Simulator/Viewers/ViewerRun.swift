@@ -109,6 +109,7 @@ public final class ViewerRun {
     revoke(viewers[0], through: 0)
     cluster.run(seconds: Double(3 + random.below(20)))
     for (number, fault) in faults.enumerated() { inject(fault, revoking: viewers[number + 1]) }
+    if oneIn(4) { pauseBriefly() }
     isOver = true
     cluster.run(seconds: 2)
   }
@@ -127,6 +128,18 @@ public final class ViewerRun {
     if !fault.isOutage { revoke(viewer, through: (node + 1) % cluster.hosts.count) }
     cluster.run(seconds: max(0, end - now))
     ViewerFault.endAll(in: cluster)
+    cluster.run(seconds: Self.calmSeconds)
+  }
+
+  /// The node stays up in every view, so it runs requests that their clients have already repeated elsewhere.
+  private func pauseBriefly() {
+    let node = random.below(cluster.hosts.count)
+    let seconds = 2.5 + Double(random.below(1_500)) / 1000
+    for viewer in viewers { (viewer.wish, viewer.isImpatient) = (.start, true) }
+    history.faults.append(.init("a brief pause of node \(node + 1)", now...now + seconds, isOutage: false))
+    cluster.hosts[node].pause()
+    cluster.run(seconds: seconds)
+    cluster.hosts[node].resume()
     cluster.run(seconds: Self.calmSeconds)
   }
 
