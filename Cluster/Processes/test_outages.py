@@ -106,6 +106,10 @@ def test_a_start_without_a_quorum_is_checked_later_and_a_restart_prolongs_nothin
         assert device.heartbeat(lease=lease)[1]["type"].endswith("plan-changed")
         operate(cluster, "licence", "take-down", "film", "--why", "a court order")
         wait_until(lambda: "would now be refused" in operate(cluster, "account", "why", EMAIL), 150, "it is checked")
+        device.refresh()
+        assert [start["video_id"] for start in device.ask("GET", "/account/data")[1]["outage_starts"]] == ["film"]
+        assert device.ask("POST", "/account/erasure", {"password": PASSWORD})[0] == 204
+        assert "(0 rows)" in cqlsh(1, "-e", "SELECT id FROM marquee_strong.outage_starts")
 
 
 def test_a_request_that_its_player_gave_up_does_not_end_the_retry(directory):

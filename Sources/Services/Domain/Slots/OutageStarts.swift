@@ -68,6 +68,12 @@ public struct OutageStarts {
       TableRead(Self.select + " WHERE user_id = ? LIMIT 100", [.uuid(userID)], decode: Self.decode))
   }
 
+  public func all(of userID: UUID) async throws -> [OutageStart] {
+    try await ifTableExists {
+      try await session.read(TableRead(Self.select + " WHERE user_id = ?", [.uuid(userID)], decode: Self.decode))
+    } ?? []
+  }
+
   /// Runs `check` unless it has succeeded before.
   public func check(_ start: OutageStart, _ check: () async throws -> Void) async throws {
     guard !start.isChecked else { return }

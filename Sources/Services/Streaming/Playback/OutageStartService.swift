@@ -10,6 +10,19 @@ import Viewers
 import Web
 import World
 
+private struct ExportedStart: APIObject {
+  static var blank: Self { Self() }
+
+  var stream = PlayingStream.blank
+  var country: String?
+
+  mutating func list(_ field: inout APIFields) {
+    field("playback_session_id", &stream.id)
+    field("video_id", &stream.videoID)
+    field("country", &country)
+  }
+}
+
 /// Loop-bound.
 public final class OutageStartService: Service {
   public static var tables: [ServiceTable] { [OutageStarts.table] }
@@ -50,6 +63,11 @@ public final class OutageStartService: Service {
       ServiceGauge("outage_starts_total", help, confirmed, label: ("check", "confirmed")),
       ServiceGauge("outage_starts_total", help, refused, label: ("check", "refused")),
     ]
+  }
+
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    var exported = try await starts.all(of: person.userID).map { ExportedStart(stream: $0.stream, country: $0.country) }
+    return APIFields.members { $0("outage_starts", &exported) }
   }
 
   public func forget(account userID: UUID) async throws { try await starts.forget(userID) }
