@@ -9,6 +9,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
   case crashNotices, diskNotices, billingClock, outageGrace
+  case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -55,6 +56,10 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .diskNotices: (5, "Other nodes' full and stalled disks in marquee status")
     case .billingClock: (5, "The pause of billing after a long stop or a jump of all clocks")
     case .outageGrace: (5, "Streams and browsing that go on without a quorum")
+    case .episodePositions: (5, "Stored positions and watched marks for each episode")
+    case .announcementsAndDeletions: (5, "Announced episodes, and the deletion of titles")
+    case .checkedDownloads: (5, "Download URLs that end with a take-down or a sign-out")
+    case .restingProfiles: (5, "Profiles that lock again after a rest")
     }
   }
 
