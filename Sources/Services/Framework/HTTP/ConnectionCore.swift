@@ -250,10 +250,11 @@ public struct ConnectionCore: Core {
     }
   }
 
-  /// What is left of the body is known to be little, and the client sends it without being asked.
+  /// What is left of the body is little, and has arrived. A proxy may never send the rest once it has the answer,
+  /// and may use the connection for another client's request.
   private var canDiscardBody: Bool {
     guard !awaitsContinue, bodyFailure == nil, let remaining = parser.remainingBodyBytes else { return false }
-    return remaining <= limits.maxDiscardedBodyBytes
+    return remaining <= min(limits.maxDiscardedBodyBytes, UInt64(parser.bufferedBytes))
   }
 
   // MARK: what happens

@@ -217,12 +217,15 @@ private func put(_ body: String, length: Int? = nil, _ fields: String = "") -> S
     #expect(script.said() == ["finish"])
   }
 
-  @Test func anUnreadBodyIsDiscardedWhereItIsSmall() {
+  @Test func anUnreadBodyIsDiscardedOnlyOnceItHasArrived() {
     var script = Script()
     script.receive(put("he", length: 5))
+    #expect(script.answer().closes)
+    script = Script()
+    script.receive(put("hello", length: 5))
     #expect(!script.answer().closes)
     #expect(script.said() == ["PUT /p"])
-    script.receive("llo" + get("/b"))
+    script.receive(get("/b"))
     #expect(script.said() == ["GET /b"])
   }
 
