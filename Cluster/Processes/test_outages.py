@@ -236,3 +236,20 @@ def test_neither_one_wrong_clock_nor_a_long_stop_charges_early(directory):
         wait_until(lambda: invoices() >= 24, 90, "every subscription renews")
         assert "no discrepancies" in billing.audit_at_rest(cluster)
         assert invoices() == 24
+
+
+@pytest.mark.slow
+def test_an_account_that_was_used_while_all_clocks_were_ahead_goes_on(directory):
+    with running_cluster(directory, 3) as cluster:
+        device = Device(cluster)
+        cluster.down()
+        with fake_clock.faked(FAKETIME="+5d"):
+            cluster.up()
+        device.refresh()
+        device.play()
+        cluster.down()
+        cluster.up()
+        device.refresh()
+        device.play()
+        assert device.heartbeat()[0] == 200
+        assert ask(2, "POST", "/sessions", {"email": EMAIL, "password": PASSWORD})[0] < 300

@@ -27,7 +27,7 @@ public enum Identity {
     if case .token = self { return "get a new MARQUEE_TOKEN with marquee staff sign-in" }
     return
       "pass the cluster's token secret (the nodes' token_secret_file) with --secret-file; it must be an exact copy,"
-      + " without a byte order mark that an editor added"
+      + " without a byte order mark that an editor added, and this machine's clock must agree with the node's"
   }
 
   public func headers(scope: String, _ world: World) -> [FetchHeader] {

@@ -15,6 +15,7 @@ struct SessionTokens {
     var turn: Int64
     /// When it was first and last shown without a quorum, in seconds since 1970.
     var outage: ClosedRange<Int64>?
+    var isExpired = false
   }
 
   private let bearerTokens: BearerTokens
@@ -37,12 +38,16 @@ struct SessionTokens {
         sessionID: session.sessionID, id: "\(session.turn)"))
   }
 
-  /// Nil for what is no refresh token of this cluster, or has expired.
+  /// Nil for what is no refresh token of this cluster, whatever its time. One from the future only shows a wrong clock.
   func read(_ token: String, nowSeconds: Int64) -> Refresh? {
-    guard let claims = try? bearerTokens.verify(token, audiences: [Self.refreshAudience], nowSeconds: nowSeconds),
+    guard
+      let payload = token.utf8.split(separator: UInt8(ascii: ".")).dropFirst().first.flatMap({ Base64URL.decode($0) }),
+      let issuedAt = (try? JSON(parsing: payload))?["iat"]?.integer,
+      let claims = try? bearerTokens.verify(token, audiences: [Self.refreshAudience], nowSeconds: issuedAt),
       let userID = UUID(claims.subject), let sessionID = claims.sessionID, let turn = claims.id.flatMap({ Int64($0) })
     else { return nil }
     let outage = claims.scopes.first.flatMap { Int64($0) }.map { min($0, claims.issuedAt)...claims.issuedAt }
-    return Refresh(userID: userID, sessionID: sessionID, turn: turn, outage: outage)
+    return Refresh(
+      userID: userID, sessionID: sessionID, turn: turn, outage: outage, isExpired: nowSeconds >= claims.expiresAt)
   }
 }

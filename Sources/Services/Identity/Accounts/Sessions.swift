@@ -76,6 +76,11 @@ struct Sessions {
   func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
     guard let shown = tokens.read(token, nowSeconds: clock.wallSeconds) else { throw AccountFailure.signedOut }
+    if shown.isExpired {
+      // Only a node with a quorum has others to compare its clock with.
+      _ = try await store.isSignedIn(shown.userID, shown.sessionID)
+      throw AccountFailure.signedOut
+    }
     return try await grace.run {
       signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
     } orElse: {
@@ -161,7 +166,7 @@ struct Sessions {
 
   /// Does nothing if the token is invalid.
   func signOut(refreshToken: String) async throws {
-    guard let shown = tokens?.read(refreshToken, nowSeconds: clock.wallSeconds) else { return }
+    guard let shown = tokens?.read(refreshToken, nowSeconds: clock.wallSeconds), !shown.isExpired else { return }
     try await signOut(shown.sessionID, of: shown.userID)
   }
 }

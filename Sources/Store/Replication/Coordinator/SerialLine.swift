@@ -270,7 +270,9 @@ final class SerialLine {
       var rows = left
       if let answers { rows = try ReadResponse.merged(answers, isReversed: jobs[0].command.isReversed) }
       let newest = try rows.newestMicroseconds
-      guard newest <= microseconds + Ballot.maxAheadMicroseconds else { return end { fail(.timestampAhead(newest)) } }
+      guard newest <= max(microseconds + Ballot.maxAheadMicroseconds, ballot.microseconds) else {
+        return end { fail(.timestampAhead(newest)) }
+      }
       guard newest < ballot.timestampMicroseconds(of: 0) else {
         return step { $0.evaluateLater(than: newest, microseconds: microseconds, into: &$1) }
       }

@@ -152,7 +152,7 @@ public final class SerialReplica {
         entry.proposers.append { [self] in prepare(request, completion: completion) }
         return
       }
-      try request.ballot.map(check)
+      if let ballot = request.ballot { try check(ballot, for: request.place) }
       let read = try store.inMemory(attempt) { () throws(PeerFailure) in try replica.read(request.command) }
       guard let rows = read else { return try postpone() }
       let before = entry.state
@@ -179,7 +179,7 @@ public final class SerialReplica {
     _ request: AcceptRequest, isOwn: Bool = false, completion: @escaping (Result<Acceptance, PeerFailure>) -> Void
   ) {
     do throws(PeerFailure) {
-      try check(request.proposal.ballot)
+      try check(request.proposal.ballot, for: request.place)
       // It may have promised more than it knows.
       if store.quarantine.lacks(incarnation: request.place.incarnation, request.place.key.token) {
         throw PeerFailure(.quarantined)
@@ -224,7 +224,7 @@ public final class SerialReplica {
   /// Answers when the rows are stored.
   func learn(_ decision: Decision, completion: @escaping (Result<Acknowledgement, PeerFailure>) -> Void) {
     do throws(PeerFailure) {
-      try check(decision.proposal.ballot, at: agreedMicroseconds() ?? clock.wallMicroseconds)
+      try check(decision.proposal.ballot, for: decision.place, at: agreedMicroseconds() ?? clock.wallMicroseconds)
       try replica.check(decision.place.table, decision.place.incarnation)
       try learn(decision.proposal, try entry(decision.place), completion: completion)
     } catch { completion(.failure(error)) }
@@ -257,13 +257,15 @@ public final class SerialReplica {
   }
 
   /// A promise far ahead would keep this replica from voting until that time, and later for all partitions.
-  private func check(_ ballot: Ballot) throws(PeerFailure) {
+  private func check(_ ballot: Ballot, for place: PaxosPlace) throws(PeerFailure) {
     guard let now = agreedMicroseconds() else { throw .failed("this node has not compared its clock yet") }
-    try check(ballot, at: now)
+    try check(ballot, for: place, at: now)
   }
 
-  private func check(_ ballot: Ballot, at now: Int64) throws(PeerFailure) {
-    guard ballot.microseconds <= now + Ballot.maxAheadMicroseconds else {
+  /// A partition that changed while most clocks were ahead stays ahead, and must go on from there.
+  private func check(_ ballot: Ballot, for place: PaxosPlace, at now: Int64) throws(PeerFailure) {
+    guard ballot.microseconds > now + Ballot.maxAheadMicroseconds else { return }
+    guard ballot.microseconds <= (try entry(place).state.promised.microseconds) + Ballot.maxAheadMicroseconds else {
       throw .failed("ballot \(ballot.microseconds) is more than a day ahead of this node's clock")
     }
   }
