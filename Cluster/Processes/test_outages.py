@@ -89,6 +89,8 @@ def test_a_film_plays_on_from_a_node_and_an_edge_without_a_quorum(directory):
 def test_a_start_without_a_quorum_is_checked_later_and_a_restart_prolongs_nothing(directory):
     with running_cluster(directory, 3, "limits: {outage_starts: true, outage_grace_s: 15}\n") as cluster:
         device = Device(cluster)
+        signed_out = sign_up(1, "bob@example.org")[1]["access_token"]
+        assert ask(1, "DELETE", "/sessions", token=signed_out)[0] == 204
         cluster.kill(2)
         cluster.kill(3)
         cluster.wait_for_views([1], up=[1])
@@ -100,10 +102,15 @@ def test_a_start_without_a_quorum_is_checked_later_and_a_restart_prolongs_nothin
         cluster.kill(1)
         cluster.start(1)
         assert [device.heartbeat()[0], device.ask("POST", "/playback/manifest", device.start)[0]] == [503, 503]
+        assert ask(1, "GET", "/profiles", token=signed_out)[0] == 503
+        assert says(cluster, "doctor", "grace period has ended")
 
         cluster.start(2)
         cluster.wait_for_views([1], up=[1, 2])
         assert device.heartbeat(lease=lease)[1]["type"].endswith("plan-changed")
+        device.refresh()
+        assert device.ask("DELETE", f"/streams/{device.manifest['playback_session_id']}")[0] == 204
+        assert device.heartbeat(lease=lease)[1]["type"].endswith("stream-ended")
         operate(cluster, "licence", "take-down", "film", "--why", "a court order")
         wait_until(lambda: "would now be refused" in operate(cluster, "account", "why", EMAIL), 150, "it is checked")
         device.refresh()

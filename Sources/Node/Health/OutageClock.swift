@@ -25,10 +25,12 @@ struct OutageClock {
   init(store: Store, clock: any Clock) {
     self.store = store
     self.clock = clock
-    guard let bytes = try? store.getLocal(Self.key), let seconds = Int64(String(decoding: bytes, as: UTF8.self)) else {
-      return
-    }
-    lostAt = clock.now - .seconds(min(max(0, clock.wallSeconds &- seconds), Self.maxAgeSeconds))
+    let text = String(decoding: (try? store.getLocal(Self.key)) ?? [], as: UTF8.self)
+    let numbers = text.split(separator: " ").compactMap { Int64($0) }
+    guard let savedSeconds = numbers.first else { return }
+    // The age is stored, so that a clock that is set back cannot make the outage younger.
+    let age = (numbers.dropFirst().first ?? 0) &+ max(0, clock.wallSeconds &- savedSeconds)
+    lostAt = clock.now - .seconds(min(age, Self.maxAgeSeconds))
   }
 
   /// Nil also just after a pause of the process, when peers may only seem down and old requests wait in its sockets.
@@ -41,6 +43,7 @@ struct OutageClock {
   mutating func note(hasQuorum: Bool) {
     if let notedAt, clock.now - notedAt > Self.minPause { lastPause = notedAt...clock.now }
     notedAt = clock.now
+    if hasQuorum, lostAt != nil { savedAt = nil }
     lostAt = hasQuorum ? nil : (lostAt ?? pause(endedWithin: Self.detectionTime)?.lowerBound ?? clock.now)
   }
 
@@ -49,8 +52,9 @@ struct OutageClock {
   }
 
   mutating func saveIfDue() {
-    guard lostAt == nil, savedAt.map({ clock.now - $0 >= Self.saveInterval }) ?? true else { return }
+    guard savedAt.map({ clock.now - $0 >= Self.saveInterval }) ?? true else { return }
     savedAt = clock.now
-    _ = try? store.putLocal(Self.key, Array("\(clock.wallSeconds)".utf8))
+    let age = lostAt.map { (clock.now - $0).components.seconds } ?? 0
+    _ = try? store.putLocal(Self.key, Array("\(clock.wallSeconds) \(age)".utf8))
   }
 }

@@ -83,9 +83,9 @@ public final class SignOutList {
     return now
   }
 
-  /// Whether a token's session has ended. Without a quorum a session that is not listed counts as standing.
+  /// Whether a token's session has ended. Without a quorum it stands, unless it is listed or a replica lacks it.
   /// - Parameter isChange: the request changes something, so a sign-out of a moment ago counts, too.
-  /// - Throws: what the store does, for a listed session.
+  /// - Throws: what the store does, for such a session.
   public func hasEnded(_ token: SessionToken, isChange: Bool) async throws(QueryFailure) -> Bool {
     let entry = entries.get(token.sessionID)
     if entry?.isEnded == true { return true }
@@ -95,13 +95,18 @@ public final class SignOutList {
     // Without the request's context: this read says nothing about how consistent the answer's data is.
     var options = SessionOptions(consistency: .serial, context: nil)
     options.deadline = clock.now + .seconds(isChange || isListed ? 5 : 1)
+    let values: [CQLValue] = [.uuid(token.userID), .uuid(token.sessionID)]
     do throws(QueryFailure) {
-      let values: [CQLValue] = [.uuid(token.userID), .uuid(token.sessionID)]
       guard try await session.execute(AccountStore.selectSession, values, options: options).isEmpty else {
         return false
       }
     } catch {
       guard !isListed, error.lacksReplicas else { throw error }
+      guard error.saysReplicasAreDown else { return false }
+      // The list is lost at a restart.
+      options.consistency = .one
+      let known = try? await session.execute(AccountStore.selectSession, values, options: options)
+      if known?.isEmpty == true { throw error }
       return false
     }
     list(token.sessionID, isEnded: true)

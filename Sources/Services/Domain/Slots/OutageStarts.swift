@@ -13,6 +13,7 @@ public struct OutageStart {
   /// The country of the client's IP address.
   public var country: String?
   var isChecked = false
+  var isEnded: Bool { stream.heldUntilMilliseconds == 0 }
 
   public init(userID: UUID, stream: PlayingStream, country: String?) {
     self.userID = userID
@@ -72,6 +73,15 @@ public struct OutageStarts {
     try await ifTableExists {
       try await session.read(TableRead(Self.select + " WHERE user_id = ?", [.uuid(userID)], decode: Self.decode))
     } ?? []
+  }
+
+  /// The start is still checked later.
+  func end(_ id: UUID, of userID: UUID) async throws {
+    guard var start = try await ifTableExists({ try await newest(of: userID).first { $0.stream.id == id } }) else {
+      return
+    }
+    start.stream.heldUntilMilliseconds = 0
+    try await add(start)
   }
 
   /// Runs `check` unless it has succeeded before.

@@ -63,19 +63,22 @@ public struct ProvisionalStreams {
 
   /// Whether a stream that its account lacks may have begun without a quorum. It only chooses between two refusals.
   func isUnconfirmed(_ id: UUID, of userID: UUID, lease: String?) async -> Bool {
+    if let start = (try? await starts?.newest(of: userID))?.first(where: { $0.stream.id == id }) {
+      return !start.isEnded
+    }
     guard lease == nil else { return lease == Self.unconfirmedLease }
     // Its first heartbeat may come before the record does, from a node that is cut off.
     let age = clock.wallMilliseconds - (TimeUUIDs.milliseconds(of: id) ?? 0)
-    if starts != nil, age < Streams.leaseMilliseconds { return true }
-    return (try? await starts?.newest(of: userID))?.contains { $0.stream.id == id } ?? false
+    return starts != nil && age < Streams.leaseMilliseconds
   }
 
   /// Each device's newest.
   private func streams(in record: AccountRecord, of userID: UUID) async -> [PlayingStream] {
     var all = record.streams
-    for start in (try? await starts?.newest(of: userID)) ?? [] where !start.isChecked {
+    var devices: Set<UUID?> = []
+    for start in (try? await starts?.newest(of: userID)) ?? [] where devices.insert(start.stream.sessionID).inserted {
       var stream = start.stream
-      guard let signIn = record.signIns.first(where: { $0.id == stream.sessionID }),
+      guard !start.isChecked, !start.isEnded, let signIn = record.signIns.first(where: { $0.id == stream.sessionID }),
         !all.contains(where: { $0.isSameDevice(as: stream) && $0.heldUntilMilliseconds >= stream.heldUntilMilliseconds }
         )
       else { continue }

@@ -285,6 +285,7 @@ public final class Streams: StreamSlots {
     try await store.change(userID) { record in
       ((), record.streams.filter { $0.id == id }.map { AccountStore.remove($0, of: userID) })
     }
+    try await provisional.starts?.end(id, of: userID)
   }
 
   public func playing(_ userID: UUID) async throws(QueryFailure) -> [PlayingStream] {

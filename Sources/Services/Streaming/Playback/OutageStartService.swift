@@ -36,6 +36,7 @@ public final class OutageStartService: Service {
   private let shelf: Shelf
   private let session: AvailableSession
   private let spawner: Spawner
+  private let graceLeft: () -> Duration?
   private var confirmed = 0
   private var refused = 0
 
@@ -44,6 +45,8 @@ public final class OutageStartService: Service {
     seller: (any PlanSeller)?, shelf: Shelf
   ) {
     isEnabled = host.settings[PlaybackSettings.self].allowsOutageStarts
+    let period = Duration.seconds(host.settings[PlaybackSettings.self].outageGraceSeconds)
+    graceLeft = { host.outageAge.map { period - $0 } }
     session = host.availableSession
     spawner = host.world.spawner
     starts = OutageStarts(session: session)
@@ -56,6 +59,13 @@ public final class OutageStartService: Service {
 
   /// It runs also where starts are not allowed, because an operator may allow them on the last node alone.
   public var jobs: [BackgroundJob] { [BackgroundJob("check_outage_starts", every: .seconds(60), round: checkAll)] }
+
+  public var findings: [ServiceFinding] {
+    guard let left = graceLeft() else { return [] }
+    let state = left > .zero ? "ends in \(left.components.seconds / 60) min" : "has ended"
+    let text = "accounts have no quorum, and the grace period \(state); running streams stop with it"
+    return [ServiceFinding("nodes", text, remedy: "bring a majority of the replicas back")]
+  }
 
   public var gauges: [ServiceGauge] {
     let help = "Streams that were begun without a quorum, by the result of their later check."

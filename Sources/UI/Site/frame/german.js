@@ -417,6 +417,7 @@ export const GERMAN = {
   "This title can’t be downloaded in this browser.": "Dieser Titel lässt sich in diesem Browser nicht herunterladen.",
   "This title has no subtitles.": "Dieser Titel hat keine Untertitel.",
   "This title is back on {0}.": "Dieser Titel ist am {0} zurück.",
+  "This isn’t working at our end right now. Please try again later.": "Das funktioniert bei uns gerade nicht. Bitte versuche es später noch einmal.",
   "This title is coming soon.": "Dieser Titel kommt bald.",
   "This title is no longer on {service}.": "Diesen Titel gibt es bei {service} nicht mehr.",
   "This title is taking a break.": "Dieser Titel macht gerade Pause.",

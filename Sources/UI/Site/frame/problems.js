@@ -18,7 +18,8 @@ const list = () => ({label: t("Go to My List"), href: "/my-list"})
 /** Kinds, their sentence, and where to go; without a place the way on is to try again. */
 const WORDS = [
   ["network", () => navigator.onLine ? t("We can’t reach {service} right now. Check your connection.") : t("You’re offline. We’ll go on as soon as you’re back.")],
-  ["busy rate unavailable catalog injected", () => t("A lot is going on at our end. Please try again in a moment.")],
+  ["unavailable", () => t("This isn’t working at our end right now. Please try again later.")],
+  ["busy rate catalog injected", () => t("A lot is going on at our end. Please try again in a moment.")],
   ["blocked no-keyspace no-secret restoring upgrading", () => t("This part of {service} is closed for a little while. Please try again later.")],
   ["no-holder damaged drm-server", () => t("We can’t get to this title just now. Please try again in a moment.")],
   ["address address-ended stream-budget", () => t("This has been paused for a while, and needs a fresh start.")],
