@@ -154,7 +154,14 @@ final class NodeHealth {
       return vitals.disk != .working || vitals.isLoopSlow || vitals.lacksExternalStore
     }
     avoided = Set(impaired)
-    if !avoided.isEmpty, 2 * (liveCount - avoided.count) <= members.count { avoided = [] }
+    // Beside a node that is down, a bad disk may cost the quorum. Alone, it may only be load.
+    let unable: Set<UUID> =
+      !avoided.isEmpty && liveCount < members.count ? avoided.filter { vitals(of: $0).disk != .working } : []
+    if unable != node.coordinator.unableToVote { haveMembersChanged = true }
+    node.coordinator.unableToVote = unable
+    if !avoided.isEmpty, 2 * (liveCount - avoided.count) <= members.count {
+      avoided = unable.count < liveCount ? unable : []
+    }
     node.coordinator.avoided = avoided
   }
 
@@ -170,7 +177,10 @@ final class NodeHealth {
     reachesMajority = 2 * live > metadata.snapshot.members.count
     hasReplicaQuorum = true
     if live < metadata.snapshot.members.count, let map = metadata.replicaMap(keyspace: ServiceTable.strongKeyspace) {
-      hasReplicaQuorum = Availability.Keyspace(map, isUp: { metadata.isAlive($0.hostID) }).shareWithoutQuorum == 0
+      let unable = node.coordinator.unableToVote
+      let availability = Availability.Keyspace(
+        map, isUp: { metadata.isAlive($0.hostID) && !unable.contains($0.hostID) })
+      hasReplicaQuorum = availability.shareWithoutQuorum == 0
     }
   }
 }

@@ -2,7 +2,7 @@
 
 enum ViewerFault: CaseIterable {
   case kill, cutOff, inboundCut, outboundCut, pause, hungDisk, fullDisk, wrongDateAtStart, clockJump
-  /// The chosen node is the last one.
+  /// The chosen node is the last one that can write.
   case othersKilled, othersPaused
   case allCutOff
 
@@ -35,7 +35,10 @@ enum ViewerFault: CaseIterable {
       host.skewMicroseconds = 40 * Self.dayMicroseconds
       host.start()
     case .clockJump: host.skewMicroseconds = (cluster.simulation.random.oneIn(2) ? 40 : -40) * Self.dayMicroseconds
-    case .othersKilled: for other in others { other.kill() }
+    case .othersKilled:
+      others[0].kill()
+      let second = cluster.simulation.random.oneIn(3) ? Self.fullDisk : .kill
+      second.begin(on: others[1], of: cluster, seconds: seconds)
     case .othersPaused: for other in others { other.pause() }
     case .allCutOff: cut(from: cluster.hosts, to: cluster.hosts)
     }

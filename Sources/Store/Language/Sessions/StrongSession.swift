@@ -79,12 +79,13 @@ public final class StrongSession {
   }
 
   /// Writes without a condition. Every later `read` sees it.
-  /// - Returns: false if too few replicas are up, and nothing was written.
+  /// - Returns: false if too few replicas are up or can write.
   public func writeAtQuorum(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {
     do throws(QueryFailure) {
       _ = try await session.execute(statement.text, statement.values, consistency: .quorum)
       return true
     } catch {
+      if case .request(.writeFailure) = error { return false }
       guard case .request(.unavailable) = error else { throw error }
       return false
     }

@@ -87,6 +87,8 @@ public final class RequestCoordinator {
   public var behind: Set<UUID> = []
   /// Members that are up but unwell. They get all writes, and are the last choice for anything else.
   public var avoided: Set<UUID> = []
+  /// Members that are up but cannot store a vote. For lightweight transactions they count as down.
+  public var unableToVote: Set<UUID> = []
   /// By partition, while something waits there.
   var serialLines: [PaxosPlace: SerialLine] = [:]
   var lastDecisions = BoundedCache<PaxosPlace, LastDecision>(capacity: 8192)

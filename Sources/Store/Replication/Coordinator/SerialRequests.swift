@@ -152,8 +152,9 @@ extension RequestCoordinator {
     let asked = map.writeRequirements(level, local: localDatacenter(map))
     let voters = map.writers(of: token).map { writer in
       let replica = state(map, writer.member)
+      let canVote = replica.isAlive && !(level.isSerial && unableToVote.contains(replica.hostID))
       var voter = Electorate.Voter(
-        hostID: replica.hostID, datacenter: replica.datacenter, isAlive: replica.isAlive, isNow: writer.isNow,
+        hostID: replica.hostID, datacenter: replica.datacenter, isAlive: canVote, isNow: writer.isNow,
         isNext: writer.isNext)
       voter.isFilling = !writer.isNow && !map.replicas(of: token).contains(writer.member)
       return voter
