@@ -10,6 +10,7 @@ import billing
 import harness
 import pytest
 from browser import browser
+from cassandra.util import uuid_from_time
 from cluster import Cluster, address, load_schemas, wait_until
 from test_accounts import ask, sign_up
 from test_console import ADMIN, PASSWORD
@@ -27,7 +28,13 @@ def command(cluster: Cluster, *words: object) -> str:
     return cluster.marquee(*words, "--node", address(1), "--secret-file", cluster.directory / "token-secret")
 
 
-def watch(email: str, minutes: dict[str, int], nodes: list[int]) -> None:
+def start_of_viewing() -> tuple[float, str]:
+    """A time that leaves room for 50 minutes of viewing, and the month in which that viewing is reported."""
+    began = time.time() - 50 * 60
+    return began, time.strftime("%Y-%m", time.gmtime(began))
+
+
+def watch(email: str, minutes: dict[str, int], nodes: list[int], began: float) -> None:
     """A new subscriber reports these minutes of each title, and 10 of Faust offline, to every node."""
     token = sign_up(1, email)[1]["access_token"]
     customer = billing.Customer(token)
@@ -35,11 +42,13 @@ def watch(email: str, minutes: dict[str, int], nodes: list[int]) -> None:
     customer.choose("premium")
     profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
     now = int(time.time() * 1000)
-    offline = {"video_id": "faust-1926", "viewing_id": str(uuid.uuid4()), "started_at_ms": now, "played_ms": 600_000}
+    offline = {"video_id": "faust-1926", "viewing_id": str(uuid.uuid4()), "played_ms": 600_000}
+    offline["started_at_ms"] = int(began * 1000)
     reports: list[tuple[str, str, dict]] = [("PUT", "offline-viewing", {**offline, "completed": True})]
     for title, count in minutes.items():
         events = [{"sequence": 0, "kind": "stop", "at_ms": now, "duration_ms": count * 60_000}]
-        batch = {"video_id": title, "playback_session_id": str(uuid.uuid1()), "device_type": "web", "events": events}
+        playback = str(uuid_from_time(began))
+        batch = {"video_id": title, "playback_session_id": playback, "device_type": "web", "events": events}
         reports.append(("POST", "events", batch))
     for method, path, body in reports:
         for node in nodes:
@@ -61,22 +70,22 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
         load_schemas()
         (directory / "films.csv").write_text(CATALOGUE)
         command(cluster, "import", directory / "films.csv", "--make-ids")
-        watch("ada@example.org", {"metropolis-1927": 50}, [1, nodes])
-        watch("bob@example.org", {"metropolis-1927": 40, "the-kid-1921": 30}, [nodes, nodes])
-        watch("eve@example.org", {"metropolis-1927": 5}, [nodes])
+        began, month = start_of_viewing()
+        watch("ada@example.org", {"metropolis-1927": 50}, [1, nodes], began)
+        watch("bob@example.org", {"metropolis-1927": 40, "the-kid-1921": 30}, [nodes, nodes], began)
+        watch("eve@example.org", {"metropolis-1927": 5}, [nodes], began)
         command(cluster, "account", "erase", "eve@example.org")
         cluster.kill(nodes)
         if nodes == 1:
             cluster.start(1)
         wait_for_events(cluster, 125)
 
-        table = command(cluster, "reports", "viewing")
+        viewing = ("reports", "viewing", "--month", month)
+        table = command(cluster, *viewing)
         assert table.splitlines()[-1].split() == ["total", "155.0", "2", "7", "42.9%"], table
-        rows = csv.DictReader(
-            command(cluster, "reports", "viewing", "--by", "licensor", "--format", "csv").splitlines()
-        )
+        rows = csv.DictReader(command(cluster, *viewing, "--by", "licensor", "--format", "csv").splitlines())
         assert [(row["licensor"], row["minutes"]) for row in rows] == [("'=South <b>&", "30"), ("North Films", "125")]
-        statement = json.loads(command(cluster, "reports", "viewing", "--licensor", "=South <b>&", "--json"))
+        statement = json.loads(command(cluster, *viewing, "--licensor", "=South <b>&", "--json"))
         assert [(row["title"], row["country"], row["viewers"]) for row in statement["rows"]] == [("The Kid", "GB", 1)]
         assert "95.0" in command(cluster, "quality", "--hours", 744)
         months = list(csv.DictReader(command(cluster, "reports", "subscribers", "--format", "csv").splitlines()))
@@ -100,7 +109,8 @@ def test_the_desk_imports_licensors_and_reports_to_them(directory: Path) -> None
         desk.click("button", "Import 3 titles")
         desk.sees("3 titles imported")
         photograph(desk, "import-ids", 1300)
-        watch("ada@example.org", {"metropolis-1927": 50, "the-kid-1921": 30}, [1])
+        began, month = start_of_viewing()
+        watch("ada@example.org", {"metropolis-1927": 50, "the-kid-1921": 30}, [1], began)
         desk.click("link", "Go to the titles")
         desk.click("link", "Metropolis")
         desk.type("Trailer ID", "teaser")
@@ -115,6 +125,8 @@ def test_the_desk_imports_licensors_and_reports_to_them(directory: Path) -> None
         wait_for_events(cluster, 80)
 
         open_desk(desk, "olga", "/reports", site=ADMIN)
+        desk.find("combobox", "Month")
+        desk.choose("Month", desk.run(f"document.querySelector('option[value=\"{month}\"]').text"))
         desk.sees("The Kid", 60)
         desk.choose("Group by", "Licensor")
         desk.sees("=South <b>&", 60)
