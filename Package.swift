@@ -233,8 +233,8 @@ let modules: [Module] = [
     tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",
-    imports: ["Base", "Branding", "CLocale", "HTTP", "Media", "Sessions", "Titles", "Viewers", "Web", "World"],
-    tests: ["Crypto", "Home", "TestCompany", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Branding", "CLocale", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: ["Crypto", "Home", "Media", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/ViewingReports",
     imports: ["Base", "Codec", "Records", "Sessions", "Titles", "Viewers", "Web", "World"],
@@ -288,8 +288,8 @@ let modules: [Module] = [
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
     "Sources/Importers/MediaLibrary",
-    imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Viewers", "XML"],
-    system: ["Glibc"], tests: ["Encoding"]),
+    imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Viewers", "Web", "World", "XML"], system: ["Glibc"],
+    tests: ["Encoding"]),
   Module(
     "Sources/Importers/CatalogFiles",
     imports: ["Base", "Catalog", "Codec", "Data", "ICU", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
@@ -299,8 +299,8 @@ let modules: [Module] = [
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
       "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "Home",
-      "KeyServer", "Launch", "Licensing", "Lists", "Media", "MediaStore", "Pages", "Playback", "Sessions", "Slots",
-      "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
+      "KeyServer", "Launch", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages", "Playback",
+      "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",

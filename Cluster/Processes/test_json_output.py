@@ -87,6 +87,7 @@ def test_every_command_prints_one_json_document(directory):
         content(user, directory)
         branding(user, directory)
         edges(user)
+        series(user, directory)
         customers(user)
         membership(user, cluster)
         user.check("context remove tls")
@@ -222,6 +223,16 @@ def content(user, directory):
         *("licence blackout film --territories IE", "licence show film", f"licence remove film {window}"),
         *("licence take-down film --why test", "licence restore film"),
     ):
+        user.check(line)
+
+
+def series(user, directory):
+    episode = {"episode_id": "t1", "season_number": 1, "episode_number": 1, "title": "Ebb"}
+    title = {"video_id": "tides", "title": "Tides", "type": "series", "episodes": [episode]}
+    (directory / "tides.json").write_text(json.dumps({"titles": [title]}))
+    user.succeeds("import", "tides.json")
+    assert [one["episode_id"] for one in user.check("title episodes tides")["episodes"]] == ["t1"]
+    for line in ("title release tides --season 1", "upgrade episodes", "title delete tides", "title undelete tides"):
         user.check(line)
 
 

@@ -38,7 +38,7 @@ NOT_FOR_VIEWERS = set("""artwork-kind catalog-file changes-gone digest disk-full
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
 offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder totp-code totp-pause totp-required totp-unstarted
-collections no-collection no-trailer edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
+title-deleted collections no-collection no-trailer edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
 contrast unusable-file index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
 no-report report-size customer-file no-email authorization-pending slow-down grant-type feature-level no-quorum""".split())

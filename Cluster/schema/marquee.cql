@@ -36,6 +36,10 @@ CREATE TABLE IF NOT EXISTS letters_lately (digest BLOB, kind TEXT, sent INT, nex
 CREATE TABLE IF NOT EXISTS account_details (user_id UUID PRIMARY KEY, language TEXT, accepted MAP<TEXT, BIGINT>,
   invited_at TIMESTAMP);
 
+-- Which download each set of media URLs belongs to, for the day that they last.
+CREATE TABLE IF NOT EXISTS download_urls (playback_id UUID PRIMARY KEY, user_id UUID, download_id UUID) WITH
+  default_time_to_live = 86400;
+
 -- A core table, whose layout is fixed. What a profile watched, and when.
 CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAMP, video_id TEXT, episode_id TEXT,
   progress_ms BIGINT, completed BOOLEAN, PRIMARY KEY ((profile_id), watched_at, video_id)) WITH CLUSTERING ORDER BY
@@ -44,6 +48,11 @@ CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAM
 -- Where a profile left each title. Resuming reads one row, and Continue Watching one partition.
 CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed
   BOOLEAN, updated_at TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
+
+-- Where a profile left each episode, for two years, unless the series' bookmark is newer. A row with an empty
+-- episode_id says that the series' viewing history has been copied here.
+CREATE TABLE IF NOT EXISTS episode_positions (profile_id UUID, series_id TEXT, episode_id TEXT, position_ms BIGINT,
+  is_watched BOOLEAN, PRIMARY KEY ((profile_id), series_id, episode_id)) WITH default_time_to_live = 63072000;
 
 -- Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.
 CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id
@@ -129,6 +138,10 @@ CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT
 -- Row 0 is from the last node that reread the whole catalogue: a copy with that digest is up to date. Row 1 says when
 -- the last such sweep began.
 CREATE TABLE IF NOT EXISTS catalog_digest (id INT PRIMARY KEY, digest BIGINT, began_at TIMESTAMP);
+
+-- The names and licensors of purged titles as JSON, for the viewing reports, for 500 days.
+CREATE TABLE IF NOT EXISTS deleted_titles (video_id TEXT PRIMARY KEY, series_id TEXT, title TEXT) WITH
+  default_time_to_live = 43200000;
 
 -- A title's images: a partition for each kind, width and format (a variant, such as poster-320.webp). origin is editor
 -- or frame, so the first row is the best. tag is the ETag.

@@ -25,9 +25,10 @@ CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUI
 
 -- One account's decisions, in one order: version is new with each change, which names the one before. By kind, a row is
 -- a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock that it has
--- opened), a stream (with its lease and the plan that it began with), a download, a returned download whose URLs still
--- work (all three until held_until), or a profile. leaving is the email address's digest while the account is being
--- erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
+-- opened), a stream (with its lease and the plan that it began with), a download, a returned download that still counts
+-- (all three until held_until), or a profile. leaving is the email address's digest while the account is being erased.
+-- A metered stream has its unreserved bytes in turn, and its end in used_at. A download has the expiry of its URLs in
+-- used_at, and a session the start of its profile's rest in held_until.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN
   STATIC, leaving TEXT STATIC, kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP,
   used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY

@@ -242,6 +242,8 @@ limits:
   tombstone_failure_threshold: 0
   # Hints on disk for all nodes that are down.
   hints_mib: 256
+  # After how many seconds without playback a device must enter a profile's PIN again.
+  profile_rest_s: 1800
   # How many seconds media URLs stay valid after a stream's last renewal.
   media_pass_s: 600
   # How many seconds running streams and signed-in devices go on without a quorum. 0 turns that off.

@@ -20,9 +20,9 @@ extension LaunchFacts {
     mailURL = host.settings[EmailSettings.self].url
     publicOrigin = host.settings[ProxySettings.self].publicOrigin
     backup = host.isStoreExternal ? .external : Self.state(of: await backups?.status())
-    let now = host.world.clock.wallMilliseconds
     hasPlayableTitle = shelf.slots.indices.contains { number in
-      shelf.slots[number].isListed && shelf.isAvailable(number) && Self.admitsAnybody(shelf.slots[number].rights, now)
+      shelf.slots[number].isListed && shelf.isAvailable(number)
+        && shelf.decision(on: shelf.slots[number].id, for: nil).isReleased
     }
   }
 
@@ -30,13 +30,5 @@ extension LaunchFacts {
     guard let status, status.target != nil else { return .none }
     if let problem = status.problems.first { return .failing(problem) }
     return status.restorableMilliseconds == nil ? .starting : .restorable
-  }
-
-  private static func admitsAnybody(_ rights: TitleRights?, _ now: Int64) -> Bool {
-    guard let rights else { return true }
-    // The windows' own countries, and one that none of them names.
-    return Set(rights.windows.flatMap(\.territories) + ["ZZ"]).contains { country in
-      Plan.allCases.contains { rights.refusal(of: Viewer(plan: $0, countries: [country]), nowMilliseconds: now) == nil }
-    }
   }
 }

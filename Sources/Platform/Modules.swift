@@ -22,6 +22,7 @@ import Launch
 import Licensing
 import Lists
 import Media
+import MediaLibrary
 import MediaStore
 import Pages
 import Playback
@@ -59,6 +60,8 @@ struct Module {
       Module(CatalogFileService.self) {
         CatalogFileService(world: $0.world, shelf: $0.shelf, work: $0.encodingOptions.paths.work)
       },
+      Module(TitleDeletions.self) { $0.deletions },
+      Module(FileNameService.self) { FileNameService(workers: $0.world.workers) },
       Module(ArtworkService.self) { $0.artwork },
       Module(DeliveryService.self) { $0.delivery },
       Module(FleetService.self) { $0.fleet },
@@ -71,7 +74,7 @@ struct Module {
       Module(ViewingReportService.self) {
         ViewingReportService(
           session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, events: $0.events,
-          titles: $0.catalog)
+          titles: $0.catalog, purgedTitles: $0.deletions.purgedTitles)
       },
       Module(TrainingService.self) { $0.training },
       Module(BillingService.self) { $0.billing },
@@ -175,15 +178,16 @@ final class Assembly {
       clock: world.clock)
   }()
 
-  private lazy var streamChecks = StreamChecks(streams: streams, clock: world.clock)
-  private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
+  private lazy var streamChecks = StreamChecks(streams: streams, downloads: downloads, clock: world.clock)
+  private lazy var downloads = Downloads(
+    store: accountStore, session: session, takeDowns: takeDowns, shelf: shelf, clock: world.clock)
 
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
     grace: grace, world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
     isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing, logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
-    featureLevel: { [host] in host.featureLevel })
+    featureLevel: { [host] in host.featureLevel }, profileSettings: host.settings[ProfileSettings.self])
 
   fileprivate lazy var staffService = StaffService(
     directory: staff, strong: accountSession, passwords: passwords, bearerTokens: bearerTokens, world: world,
@@ -203,15 +207,21 @@ final class Assembly {
     return catalog
   }()
 
+  fileprivate lazy var deletions = TitleDeletions(catalog) { [encoding, artwork] id in
+    try await encoding.removeEncode(of: id)
+    try await artwork.removeImages(of: id)
+  }
+
   fileprivate lazy var licensing = LicensingService(
-    session: session(of: "licensing"), world: world, countryProblem: outside.countryProblem)
+    session: session(of: "licensing"), shelf: shelf, world: world, countryProblem: outside.countryProblem)
 
   private lazy var takeDowns = TakeDowns(
     session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
     isVersioned: { [host] in host.isInStep(for: .versionedTakeDowns) })
 
   fileprivate lazy var artwork = ArtworkService(
-    session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),
+    session: session, shelf: shelf,
+    converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),
     drawnPoster: catalog.drawnPoster)
 
   // MARK: Discovery
@@ -227,7 +237,7 @@ final class Assembly {
   fileprivate lazy var storefront: StorefrontService = {
     let sources = StorefrontSources(
       titles: catalog, showcase: home, seller: billing,
-      trailers: Trailers(session: session, shelf: shelf, addresses: addresses, clock: world.clock),
+      trailers: Trailers(session: session, shelf: shelf, signer: signer, clock: world.clock),
       hasBackdrop: artwork.hasBackdrop)
     return StorefrontService(
       sources, session: session, shelf: shelf, brand: brand, clock: world.clock, edges: fleet.origins)
@@ -244,6 +254,8 @@ final class Assembly {
   private lazy var addresses = MediaAddresses(
     secrets: host.secrets.all.isEmpty ? SecretRing(Array(Hex.encode(world.entropy.bytes(32)).utf8)) : host.secrets,
     lifetimeSeconds: Int64(host.settings[PlaybackSettings.self].mediaPassSeconds))
+
+  private var signer: MediaSigner { MediaSigner(addresses, world: world) }
 
   private lazy var files = FileStore(
     world: world, directory: encodingOptions.paths.media,
@@ -270,15 +282,18 @@ final class Assembly {
   fileprivate lazy var encoding = EncodingService(
     session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
     files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
-    logger: host.log, takeStill: artwork.take)
+    logger: host.log, shelf: shelf, takeStill: artwork.take)
 
   fileprivate lazy var outageStarts = OutageStartService(
     host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing, shelf: shelf)
 
   fileprivate var playback: PlaybackService {
-    PlaybackService(
-      session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
-      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
+    let origins = MediaOrigins(
+      directory: directory, localHostID: host.hostID.description, hasBucket: outside.bucket != nil,
+      entropy: world.entropy)
+    return PlaybackService(
+      session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
+      downloads: downloads,
       plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts)
   }

@@ -124,6 +124,7 @@ extension JSON {
 
 extension Company: TitleSource {
   public func title(holding id: String) -> Title? { shelf[shelf.series(of: id) ?? id]?.card?.title }
+  public func entry(_ id: String) -> Title? { shelf[id]?.card?.title }
 }
 
 /// Remembers the plays that it is told of.

@@ -22,11 +22,17 @@ extension Command {
         notes: "Fields that are not given keep their values. A new title requires --title."
       ) { try edit($0, adding: $0.has("--draft") ? [JSON.Member("state", "draft")] : []) },
       .remote(
-        ["title", "publish"], "Makes a title visible to viewers, now or at a given time.", positions: ["VIDEO_ID"],
-        options: [OptionRule(name: "--from", value: "TIME", help: "A time such as 2026-12-24T18:00Z (default: now).")]
+        ["title", "publish"], "Makes a title or an episode visible to viewers, now or at a given time.",
+        positions: ["VIDEO_ID"],
+        options: [
+          OptionRule(name: "--from", value: "TIME", help: "A time such as 2026-12-24T18:00Z (default: now)."),
+          announceOption,
+        ]
       ) { arguments in
         let from = try time("--from", arguments).map(JSON.integer) ?? .null
-        return try edit(arguments, adding: [JSON.Member("state", "live"), JSON.Member("live_from_ms", from)])
+        let announcement = arguments.has(announceOption.name) ? [JSON.Member("is_announced", true)] : []
+        return try edit(
+          arguments, adding: [JSON.Member("state", "live"), JSON.Member("live_from_ms", from)] + announcement)
       },
       .remote(
         ["title", "withdraw"], "Hides a title from viewers.", positions: ["VIDEO_ID"],
@@ -42,7 +48,7 @@ extension Command {
             help: "A library of films and series with NFO files, artwork and subtitles."),
           OptionRule(
             name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
-          LibraryImport.kindOption,
+          LibraryImport.kindOption, LibraryImport.draftOption,
         ],
         notes:
           "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
@@ -50,7 +56,7 @@ extension Command {
           + " replaces existing titles. A library import adds what is missing and queues new or changed videos for"
           + " encoding. Both are safe to run again.",
         importTitles),
-    ] + archiveCommands
+    ] + archiveCommands + episodeCommands
   }
 
   private static var archiveCommands: [Command] {
@@ -74,8 +80,23 @@ extension Command {
         positions: ["VIDEO_ID", "VERSION"]
       ) { arguments in
         let old = try title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))").members ?? []
-        _ = try title(.put, arguments, .object(old.filter { $0.key != "state" && $0.key != "live_from_ms" }))
+        _ = try title(
+          .put, arguments,
+          .object(old.filter { !["state", "live_from_ms", "is_announced", "episode_of"].contains($0.key) }))
         return changed(arguments, outcome: "restored")
+      },
+      .remote(
+        ["title", "delete"], "Deletes a film, an episode, or a series with its episodes.", positions: ["VIDEO_ID"],
+        notes: "It is hidden at once. After 7 days its entry and its media are removed. Reports keep its minutes."
+      ) { arguments in
+        let answer = try title(.put, arguments, at: "/deletion")
+        let deadline = TextTable.time(TitleDeletion(response: answer).undoUntilMilliseconds ?? 0)
+        return CommandResult(
+          answer, "\(arguments.words[0]): deleted; marquee title undelete undoes that until \(deadline)")
+      },
+      .remote(["title", "undelete"], "Undoes a deletion of the last 7 days.", positions: ["VIDEO_ID"]) { arguments in
+        _ = try title(.delete, arguments, at: "/deletion")
+        return changed(arguments, outcome: "undeleted")
       },
     ]
   }
@@ -91,32 +112,39 @@ extension Command {
     let format = arguments.text("--format")
     guard [nil, "ndjson", "csv"].contains(format) else { throw UsageFailure(message: "--format must be ndjson or csv") }
     guard format == nil || !isOneDocument else { throw UsageFailure(message: "pass either --format or --json") }
+    var titles: [JSON] = []
+    var needsHeader = format == "csv"
+    try readCatalog(arguments) { page in
+      if needsHeader { Console.line(CatalogCSV.header) }
+      needsHeader = false
+      guard !isOneDocument else {
+        titles += page
+        return
+      }
+      for title in page { Console.line(format == "csv" ? CatalogCSV.row(title) : title.text) }
+    }
+    return CommandResult(.object(["titles": .array(titles)]), "")
+  }
+
+  /// - Parameter take: is given each page of the export.
+  static func readCatalog(_ arguments: Arguments, take: @escaping ([JSON]) -> Void) throws {
     let client = try APIClient(arguments)
-    return try RealLoop.run { world in
-      var titles: [JSON] = []
+    try RealLoop.run { world in
       var query: String? = ""
       while let next = query {
         let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
         let page = ExportPage(response: try await client.sendRetrying(request, "the titles", world: world))
-        if format == "csv", next.isEmpty { Console.line(CatalogCSV.header) }
-        for title in page.titles.map(\.apiJSON) {
-          if isOneDocument {
-            titles.append(title)
-          } else {
-            Console.line(format == "csv" ? CatalogCSV.row(title) : title.text)
-          }
-        }
+        take(page.titles.map(\.apiJSON))
         query = page.nextCursor.map { "?cursor=\($0)" }
       }
-      return CommandResult(.object(["titles": .array(titles)]), "")
     }
   }
 
   private static func importTitles(_ arguments: Arguments) throws -> CommandResult {
     switch (arguments.words.first, arguments.text("--jellyfin")) {
     case (.some, nil):
-      guard !arguments.has(LibraryImport.kindOption.name) else {
-        throw UsageFailure(message: "--kind applies to --jellyfin, not to FILE")
+      if let option = [LibraryImport.kindOption, LibraryImport.draftOption].first(where: { arguments.has($0.name) }) {
+        throw UsageFailure(message: "\(option.name) applies to --jellyfin, not to FILE")
       }
       return try CatalogImport(arguments).run()
     case (nil, let folder?):
@@ -149,7 +177,7 @@ extension Command {
 
   private static func path(_ arguments: Arguments) -> String { "/api/v1/catalog/\(inPath(arguments.words[0]))" }
 
-  private static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil, at rest: String = "")
+  static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil, at rest: String = "")
     throws -> JSON
   {
     let client = try APIClient(arguments)
@@ -187,7 +215,8 @@ extension Command {
     {
       Console.error("warning: \(warning)\n")
     }
-    let names = Set(changes.map(\.key))
+    var names = Set(changes.map(\.key))
+    if changes.contains(where: { $0.key == "live_from_ms" && $0.value == .null }) { names.insert("is_announced") }
     _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
     return changed(arguments, outcome: known.isEmpty ? "added" : "changed")
   }

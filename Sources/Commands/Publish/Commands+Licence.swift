@@ -41,6 +41,11 @@ extension Command {
       .remote(["licence", "remove"], "Removes a window or blackout by its ID.", positions: ["VIDEO_ID", "WINDOW_ID"]) {
         arguments in
         _ = try licence(.delete, "/windows/\(inPath(arguments.words[1]))", arguments)
+        if TitleLicences(response: try licence(.get, "", arguments)).windows.allSatisfy(\.isBlackout) {
+          Console.error(
+            "warning: it has no licence window now, so it may be played everywhere and on every plan;"
+              + " to prevent that, add a window or withdraw it\n")
+        }
         return CommandResult(
           .object(["video_id": .string(arguments.words[0]), "removed": .string(arguments.words[1])]),
           "removed from \(arguments.words[0]): \(arguments.words[1])")
@@ -75,8 +80,10 @@ extension Command {
   static func time(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int64? {
     guard let text = arguments.text(option) else { return nil }
     // 30 February would be taken for the 28th.
+    let day = String(text.prefix(10))
+    let midnight = try? CQLType.timestamp.value(fromText: day)
     guard let bytes = try? CQLType.timestamp.value(fromText: text), let time = Values.integer(bytes),
-      Int(text) != nil || text.count > 10 || CQLType.timestamp.text(of: bytes).hasPrefix(text)
+      Int(text) != nil || midnight.map({ CQLType.timestamp.text(of: $0).hasPrefix(day) }) != false
     else { throw CommandFailure("\(option) must be a time such as 2026-12-24 or 2026-12-24T18:00Z, not \(text)") }
     return time
   }

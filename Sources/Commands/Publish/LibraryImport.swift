@@ -21,6 +21,8 @@ final class LibraryImport {
     name: "--kind", value: "KIND",
     help: "What the library holds: films or shows (default: decided for each file).")
 
+  static let draftOption = OptionRule(
+    name: "--draft", help: "Adds the library's new titles and episodes as drafts.")
   /// So much of a film's end, with its size, tells it from another: reading a library whole would take hours.
   private static let fingerprintBytes = 64 << 10
   private static let roomPause = Duration.seconds(10)
@@ -28,6 +30,7 @@ final class LibraryImport {
   private let client: APIClient
   private let world: World
   private let replaces: Bool
+  private let addsDrafts: Bool
   private let status = StatusLine()
   /// The newest job of each upload, by the upload's id.
   private var jobs: [String: EncodeJob] = [:]
@@ -36,10 +39,11 @@ final class LibraryImport {
   /// The ids that an earlier release may have given the titles, by their present ids.
   private var formerIDs: [String: String] = [:]
 
-  private init(client: APIClient, world: World, replaces: Bool) {
+  private init(client: APIClient, world: World, _ arguments: Arguments) {
     self.client = client
     self.world = world
-    self.replaces = replaces
+    replaces = arguments.has("--replace")
+    addsDrafts = arguments.has(Self.draftOption.name)
   }
 
   static func run(_ folder: String, _ arguments: Arguments) throws -> CommandResult {
@@ -59,7 +63,7 @@ final class LibraryImport {
     }
     guard let client else { return library.preview }
     return try RealLoop.run { world in
-      try await LibraryImport(client: client, world: world, replaces: arguments.has("--replace")).run(library)
+      try await LibraryImport(client: client, world: world, arguments).run(library)
     }
   }
 
@@ -98,22 +102,47 @@ final class LibraryImport {
       if known != nil { title.id = former }
     }
     let path = "/api/v1/catalog/\(title.id)"
-    let merged = title.merged(with: known, replaces: replaces)
+    let listed = known.map(Title.init(response:))
+    var added = Title(response: title.merged(with: nil, replaces: true)).episodes.filter { episode in
+      listed?.episodes.contains { $0.label == episode.label } != true
+    }
+    for episode in listed == nil ? [] : added where try await isListedElsewhere(episode.id) {
+      added.removeAll { $0 == episode }
+      title.videos = title.videos.filter { title.id(of: $0) != episode.id }
+    }
+    var merged = title.merged(with: known, replaces: replaces)
+    if addsDrafts, known == nil {
+      merged = merged.adding([JSON.Member("state", "draft")])
+      let withoutEpisodes = JSON.object(merged.members?.filter { $0.key != "episodes" } ?? [])
+      if !added.isEmpty { try await send(.put, path, "the title", body: .bytes(withoutEpisodes.utf8)) }
+    }
+    if addsDrafts, !added.isEmpty {
+      try await send(
+        .put, "\(path)/episodes", "the episodes", body: .bytes(JSON.object(["episodes": added.apiJSON]).utf8))
+    }
     if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
       try await send(.put, path, "the title", body: .bytes(merged.utf8))
     }
-    for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) {
-      try await reporting(file) {
-        let answer = try await send(
-          .put, "\(path)/artwork/\(kind)", "the image", body: body(file),
-          headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
-        if answer != nil { counts.pictures += 1 }
-      }
-    }
+    for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) { try await put(file, as: kind, of: title.id) }
     for video in title.videos {
+      if let file = video.episode?.thumbnail { try await put(file, as: "thumbnail", of: title.id(of: video)) }
       // With a name an episode would become a title of its own.
       let name = video.episode == nil ? Title(response: merged).title : nil
       try await reporting(video.path) { try await queue(video, id: title.id(of: video), name: name) }
+    }
+  }
+
+  /// Whether an editor has moved an episode that is missing from its place.
+  private func isListedElsewhere(_ id: String) async throws -> Bool {
+    try await send(.get, "/api/v1/catalog/\(id)", "the episode", passing: "no-title")?["episode_of"] != nil
+  }
+
+  private func put(_ file: String, as kind: String, of id: String) async throws {
+    try await reporting(file) {
+      let answer = try await send(
+        .put, "/api/v1/catalog/\(id)/artwork/\(kind)", "the image", body: body(file),
+        headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
+      if answer != nil { counts.pictures += 1 }
     }
   }
 

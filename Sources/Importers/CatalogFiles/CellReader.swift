@@ -70,7 +70,7 @@ struct CellReader {
     if case .unreadable(let what) = cell { throw Mismatch(message: "The cell has \(what).") }
     guard cell.shown != nil else { return nil }
     switch target.field {
-    case .id, .trailer: return .string(try identifier())
+    case .id, .trailer, .episodeOf: return .string(try identifier())
     case .title: return .string(Self.oneLine(try text()))
     case .synopsis: return .string(Self.prose(try text()))
     case .rating: return .string(try rating())
@@ -88,7 +88,7 @@ struct CellReader {
     case .minutes: return try duration(unit: 60_000)
     case .popularity: return try popularity()
     case .licensor: return .string(Self.oneLine(try text()).withoutPadding)
-    case .adult: return .bool(try flag())
+    case .adult, .isAnnounced: return .bool(try flag())
     case .liveFrom: return try time()
     case .genres, .cast, .directors: return try list()
     case .artwork where !target.path.isEmpty: return .string(try address())

@@ -15,6 +15,8 @@ enum Field: String, CaseIterable {
   case trailer = "trailer_id"
   case licensor
   case otherLicensors = "other_licensors"
+  case isAnnounced = "is_announced"
+  case episodeOf = "episode_of"
   /// A flag, which becomes a maturity rating.
   case adult
 
@@ -53,7 +55,9 @@ enum Field: String, CaseIterable {
     case .directors: "director directedby regie regisseur réalisateur realisateur réalisation dirección diretor regia"
     case .licensor: "licenser licencor rightsholder rightsowner lizenzgeber"
     case .adult: "isadult adultonly adultsonly adultcontent"
-    case .popularity, .state, .artwork, .ratings, .translations, .markers, .episodes, .trailer, .otherLicensors: ""
+    case .popularity, .state, .artwork, .ratings, .translations, .markers, .episodes, .trailer, .otherLicensors,
+      .isAnnounced, .episodeOf:
+      ""
     }
   }
 

@@ -45,7 +45,7 @@ extension Library {
         for version in whole { reader.refuse(version.file.path, error.why) }
         continue
       }
-      if chooseVersion(of: id, among: whole.map(\.file)) != nil { add(episode, subtitles: subtitles) }
+      if chooseVersion(of: id, among: whole.map(\.file)) != nil { add(episode, in: folder, subtitles: subtitles) }
     }
   }
 
@@ -124,7 +124,7 @@ extension Library {
     titlesByID[id] = title
   }
 
-  private mutating func add(_ episode: Episode, subtitles: FolderSubtitles) {
+  private mutating func add(_ episode: Episode, in folder: LibraryFolder, subtitles: FolderSubtitles) {
     let id = episode.series.id(type: "series")
     let path = episode.file.path
     let readAs = "read as season \(episode.season), episode \(episode.number)"
@@ -140,10 +140,11 @@ extension Library {
     if let ratings = episode.nfo?.ratings, titlesByID[id]?.ratings.raise(to: ratings) == true {
       reader.note(path, "its rating is stricter than that of its series, and applies to the whole series")
     }
+    let images = folder.artwork(stem: episode.file.stem, ownsFolder: false)
     let details = LibraryVideo.Episode(
       season: episode.season, number: episode.number,
       title: episode.nfo?.title ?? episode.name?.title ?? "Episode \(episode.number)", synopsis: episode.nfo?.synopsis,
-      ratings: episode.nfo?.ratings)
+      ratings: episode.nfo?.ratings, thumbnail: images["thumbnail"] ?? images["poster"])
     titlesByID[id]?.videos.append(
       LibraryVideo(path: path, subtitles: subtitles.tracks(ofVideo: episode.file.stem), episode: details))
   }

@@ -10,6 +10,8 @@ public struct LibraryVideo {
     public let title: String
     let synopsis: String?
     let ratings: NFORatings?
+    /// The path of its image.
+    public let thumbnail: String?
   }
 
   public let path: String
@@ -24,7 +26,7 @@ public struct LibraryTitle {
   public let path: String
   /// Paths by kind.
   public let artwork: [String: String]
-  public internal(set) var videos: [LibraryVideo] = []
+  public var videos: [LibraryVideo] = []
   var ratings: NFORatings
   private let type: String
   /// The file or folder name that the id is made from.

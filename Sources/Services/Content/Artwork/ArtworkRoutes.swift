@@ -2,6 +2,7 @@
 
 import HTTP
 import Media
+import Titles
 import Web
 
 extension ArtworkService: Service {
@@ -76,7 +77,7 @@ extension ArtworkService: Service {
     let (id, kind) = (request.videoID, try request.kind)
     try await converter.admit(or: Problem.busy("Other images are being resized.")) {
       let image = try await request.body.collect(maxBytes: StillImage.maxUploadBytes)
-      guard try await store.hasTitle(id) else { throw ArtworkFailure.noTitle }
+      guard try await store.hasTitle(id) || shelf.series(of: id) != nil else { throw ArtworkFailure.noTitle }
       // Variants have tags, the upload has none: only * matches it.
       let tag = try await store.hasUpload(kind, of: id) ? "" : nil
       guard Precondition(request.head, tag: tag) == .holds else { throw Problem.preconditionFailed }
@@ -97,7 +98,7 @@ extension ArtworkService: Service {
   private func stored(_ kind: ArtworkKind, _ request: WebRequest, caching: String) async throws -> WebResponse? {
     let width = try request.query.optional("width")?.integer(in: 1...16_384) ?? Int64(Variant.defaultWidth)
     let variant = Variant(kind, atLeast: Int(width), format: ImageFormat(acceptedBy: request.head))
-    guard let image = try await store.best(variant, of: request.videoID) else { return nil }
+    guard let image = try await store.best(variant, among: shelf.picturedIDs(of: request.videoID)) else { return nil }
     return try request.answer(image, contentType: variant.format.contentType, caching: caching)
   }
 }

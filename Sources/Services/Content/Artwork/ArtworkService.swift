@@ -2,6 +2,7 @@
 
 import Media
 import Sessions
+import Titles
 import Web
 
 enum ArtworkFailure: ProblemConvertible {
@@ -34,11 +35,13 @@ public final class ArtworkService {
   public typealias DrawnPoster = (_ videoID: String) async throws -> WebResponse
 
   let store: ArtworkStore
+  let shelf: Shelf
   let converter: Converter
   let drawnPoster: DrawnPoster
 
-  public init(session: AvailableSession, converter: Converter, drawnPoster: @escaping DrawnPoster) {
+  public init(session: AvailableSession, shelf: Shelf, converter: Converter, drawnPoster: @escaping DrawnPoster) {
     store = ArtworkStore(session: session)
+    self.shelf = shelf
     self.converter = converter
     self.drawnPoster = drawnPoster
   }
@@ -51,6 +54,8 @@ public final class ArtworkService {
   public func take(still: [UInt8], of videoID: String) async throws {
     for kind in [ArtworkKind.poster, .backdrop, .thumbnail] { try await put(still, kind, of: videoID, from: .frame) }
   }
+
+  public func removeImages(of videoID: String) async throws { try await store.removeAll(of: videoID) }
 
   /// Whether any of these has a backdrop; nil if the store does not say so in time.
   public func hasBackdrop(among videoIDs: [String]) async -> Bool? { await store.has(.backdrop, among: videoIDs) }

@@ -21,13 +21,10 @@ struct ArtworkStore {
 
   let session: AvailableSession
 
-  /// A series without a picture shows its first episode's.
-  func best(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
-    if let image = try await own(variant, of: id) { return image }
-    guard let episode = try await session.read(TitleTable.episodes(of: id, limit: 1)).first?.id, !episode.isEmpty else {
-      return nil
-    }
-    return try await own(variant, of: episode)
+  /// The image of the first of these IDs that has one.
+  func best(_ variant: Variant, among ids: [String]) async throws(QueryFailure) -> StoredImage? {
+    for id in ids { if let image = try await own(variant, of: id) { return image } }
+    return nil
   }
 
   private func own(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
@@ -60,6 +57,11 @@ struct ArtworkStore {
 
   func removeUpload(_ kind: ArtworkKind, of id: String) async throws(QueryFailure) {
     _ = try await session.execute(statements("DELETE FROM \(Self.editorsRow)", kind, id))
+  }
+
+  func removeAll(of id: String) async throws(QueryFailure) {
+    let text = "DELETE FROM marquee.artwork WHERE video_id = ? AND variant = ?"
+    _ = try await session.execute(ArtworkKind.allCases.flatMap { statements(text, $0, id) })
   }
 
   private func statements(_ text: String, _ kind: ArtworkKind, _ id: String) -> [SimpleStatement] {

@@ -18,7 +18,7 @@ struct CatalogDigest {
 
   mutating func set(_ title: Title?, number: Int) {
     if number >= titles.count { titles += repeatElement(0, count: number + 1 - titles.count) }
-    titles[number] = title.map { XXH3.hash($0.json.utf8) } ?? 0
+    titles[number] = title.map { XXH3.hash($0.storedJSON.utf8) } ?? 0
   }
 
   func value(with shelf: Shelf) -> Int64 {

@@ -46,7 +46,10 @@ extension CatalogService: Service {
   private static let notModified = (304, "Not modified: If-None-Match matches.")
   private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 
-  public var routes: [Route] { viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute] }
+  public var routes: [Route] {
+    let episodes = EpisodeRoutes(store: store, clock: world.clock)
+    return viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute] + episodes.routes
+  }
 
   public var gauges: [ServiceGauge] {
     [
@@ -85,7 +88,7 @@ extension CatalogService: Service {
       Route(
         .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "title",
-        summary: "Returns a title's details, including its episodes.",
+        summary: "Returns a title's details, with the episodes that the profile may see and its progress in each.",
         query: [
           Profile.field,
           RouteField("language", .string, isRequired: false, "For example de. Default: the profile's language."),
@@ -103,12 +106,9 @@ extension CatalogService: Service {
   }
 
   /// An SVG of the title's name, year and genre.
-  /// - Throws: 404 for a title that is not live.
+  /// - Throws: 404 for a title or an episode that nobody may watch.
   public func drawnPoster(of id: String) async throws -> WebResponse {
-    guard let title = try await shownTitle(holding: id), title.isLive(atMilliseconds: world.clock.wallMilliseconds)
-    else {
-      throw Shelf.noTitle
-    }
+    let title = try await facts.pictured(id)
     let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
     return WebResponse(200, contentType: "image/svg+xml", bytes: [UInt8](poster.svg.utf8))
   }
@@ -116,15 +116,9 @@ extension CatalogService: Service {
   private func page(_ request: WebRequest) async throws -> JSON {
     let language = try request.query.optional("language")?.text() ?? request.profile.language
     let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(TitlePage.fieldNames) }
-    var page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
-    do {
-      let found = try await store.session.execute(Marks.reads(request.profile.id))
-      let marks = try Marks(list: found[0], marks: found[1])
-      page.isOnMyList = marks.list.contains { $0.videoID == page.title.id }
-      page.thumb = marks.thumbs[page.title.id]
-    } catch let failure as QueryFailure where failure.saysReplicasAreDown {
-      // The page is shown without them.
-    }
+    let page = try await pages.page(
+      request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), profileID: request.profile.id,
+      language: language)
     return .object(page.apiMembers.filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 
@@ -132,7 +126,7 @@ extension CatalogService: Service {
     [
       Route(
         .get, "/api/v1/catalog/{video_id}", access: .content, operation: "catalogTitle",
-        summary: "Returns a title with all its editable fields, even if it is not live.",
+        summary: "Returns a title or an episode with all its editable fields, even if it is not live.",
         query: [RouteField("version", .string, isRequired: false, "The version to return. Default: the current one.")],
         answers: [
           (200, "The title; its ETag is its version."), Self.notModified, (404, "No such title."), Self.noStore,
@@ -143,7 +137,7 @@ extension CatalogService: Service {
         let version = try request.query.optional("version")?.text()
         let json =
           if let version { try await self.store.title(id, version: version) } else {
-            try await self.store.title(id)?.json
+            try await self.lookup.entry(id)?.shown.json
           }
         guard let json else { throw version == nil ? Shelf.noTitle : .notFound("The title has no such version.") }
         return WebResponse(tagged: json.utf8, for: request)
@@ -162,13 +156,13 @@ extension CatalogService: Service {
         body: .request(Title.self),
         answers: [
           (204, "The title was saved."), (400, "The title is malformed."),
-          (409, "A trailer or a licensor needs feature level 4."),
+          (409, "The title was deleted, or an upgrade is unfinished."),
           (412, "If-Match does not match the current version."),
           Self.noStore,
         ]
       ) { request in
         let id = try request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes)
-        try await self.put(Title(request.json, id: id), request)
+        try await TitleEditor(lookup: self.lookup, clock: self.world.clock).put(Title(request.json, id: id), request)
         return WebResponse(204)
       },
     ]
@@ -182,10 +176,12 @@ extension CatalogService: Service {
         answers: [(200, "A page of titles, in no particular order."), Self.noStore],
         result: .response(ExportPage.self)
       ) { request in
+        try await self.index.knowEpisodes()
         let cursors = Cursors(of: "catalog")
         let (titles, next) = try await self.store.page(after: cursors.place(request.query))
+        let shown = titles.compactMap(self.exported)
         return WebResponse(
-          ExportPage(titles: titles.map { APIVerbatim($0.json) }, nextCursor: cursors.cursor(at: next)))
+          ExportPage(titles: shown.map { APIVerbatim($0.json) }, nextCursor: cursors.cursor(at: next)))
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
@@ -193,7 +189,10 @@ extension CatalogService: Service {
         body: .binary, answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
         result: .response(ImportReport.self)
       ) { request in
-        WebResponse(try await TitleImport(store: self.store, editor: request.bearer?.subject ?? "").run(request.body))
+        try await self.index.knowEpisodes()
+        let titles = TitleImport(
+          store: self.store, editor: request.bearer?.subject ?? "", nowMilliseconds: self.world.clock.wallMilliseconds)
+        return WebResponse(try await titles.run(request.body))
       },
       Route(
         .get, "/api/v1/catalog/changes", access: .content, importance: .browsing, operation: "titleChanges",
@@ -205,6 +204,14 @@ extension CatalogService: Service {
         result: .response(ChangePage.self)
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
     ]
+  }
+
+  /// Nil for a deleted title, which an import elsewhere would bring back.
+  private func exported(_ stored: Title) -> Title? {
+    guard stored.deletedAtMilliseconds == nil, !shelf.isDeleted(stored.id) else { return nil }
+    var title = stored.shown(in: shelf.series(of: stored.id))
+    title.episodes.removeAll { shelf.isDeleted($0.id) }
+    return title
   }
 
   private func changes(after last: UUID?) async throws -> WebResponse {

@@ -3,7 +3,6 @@
 
 import Access
 import Base
-import HTTP
 import Search
 import Sessions
 import Titles
@@ -55,60 +54,19 @@ public final class CatalogService: TitleSource {
   /// Has every node read a title again.
   public func touched(_ videoID: String) { store.changes.owe(videoID) }
 
-  /// What an id belongs to, as the store has it now: an episode's series, else the title itself; nil where there is
-  /// none.
-  public func title(holding id: String) async throws -> Title? {
-    try await index.knowEpisodes()
-    let store = store.shared
-    if let seriesID = shelf.series(of: id), let series = try await store.title(seriesID), series.episode(id) != nil {
-      return series
-    }
-    if let title = try await store.title(id) { return title }
-    // An episode that has left its series has a state, and maybe nothing else.
-    return try await store.completing([Title(id: id, title: "")]).first { $0.state != .live }
+  public func title(holding id: String) async throws -> Title? { try await lookup.title(holding: id) }
+  public func entry(_ id: String) async throws -> Title? { try await store.shared.title(id) }
+
+  var lookup: TitleLookup { TitleLookup(store: store, index: index) }
+  var facts: BrowsingFacts { BrowsingFacts(lookup: lookup, clock: world.clock) }
+
+  var pages: TitlePages {
+    let positions = EpisodePositions(
+      session: store.session, shelf: shelf, spawner: world.spawner, featureLevel: store.featureLevel)
+    return TitlePages(facts: facts, positions: positions, session: store.session, shelf: shelf)
   }
 
-  // MARK: Viewers
-
-  /// As `title(holding:)`. While no replica is up, it comes from the shelf and has no synopsis.
-  func shownTitle(holding id: String) async throws -> Title? {
-    try await orFromShelf(shelf[shelf.series(of: id) ?? id]?.card?.title) { try await title(holding: id) }
-  }
-
-  private func orFromShelf<Value>(_ known: @autoclosure () -> Value, _ read: () async throws -> Value) async throws
-    -> Value
-  {
-    do { return try await read() } catch let failure as QueryFailure where failure.saysReplicasAreDown && shelf.isWhole
-    {
-      return known()
-    }
-  }
-
-  /// Everything about a title; for an episode about its series.
-  /// - Throws: 404 where it is not live or not for the profile, `LicenceRefusal` where it is not shown to the viewer.
-  func page(_ id: String, for viewer: Viewer, language: String?) async throws -> TitlePage {
-    let now = world.clock.wallMilliseconds
-    guard var title = try await shownTitle(holding: id), title.isLive(atMilliseconds: now), title.suits(viewer) else {
-      throw Shelf.noTitle
-    }
-    let rights = try await orFromShelf(shelf[title.id]?.rights) { try await store.rights([title.id])[0] }
-    if let refusal = rights?.refusal(of: viewer, nowMilliseconds: now) { throw refusal }
-    // A series has too many episodes to ask the store about each.
-    var available = Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
-    if title.episodes.isEmpty,
-      try await orFromShelf(shelf[id]?.isEncoded == true, { try await !store.encoded([id]).isEmpty })
-    {
-      available = [id]
-    }
-    let text = title.text(in: language)
-    (title.title, title.synopsis, title.artwork["poster"]) = (text.title, text.synopsis, title.poster)
-    title.rating = title.ratings[viewer.region] ?? title.rating
-    for (index, episode) in title.episodes.enumerated() where episode.durationMilliseconds == nil {
-      title.episodes[index].durationMilliseconds = shelf[episode.id]?.durationMilliseconds
-    }
-    let episodes = title.episodes.map { TitlePage.Episode(episode: $0, isAvailable: available.contains($0.id)) }
-    return TitlePage(title: title, episodes: episodes, isAvailable: !available.isEmpty)
-  }
+  // MARK: Searching
 
   /// A page of what a request's query finds, as JSON.
   func search(_ request: WebRequest) throws -> [UInt8] {
@@ -121,9 +79,10 @@ public final class CatalogService: TitleSource {
     query.limit += 1
     let found = index.search.index.search(query)
     let language = try request.profile.language
+    let viewer = try shelf.viewer(of: request)
     var writer = ByteWriter(reserving: 256 * query.limit)
     writer.append(#"{"titles":["# as StaticString)
-    for hit in found.hits.prefix(limit) { write(hit, in: language, to: &writer) }
+    for hit in found.hits.prefix(limit) { write(hit, for: viewer, in: language, to: &writer) }
     writer.uint8(UInt8(ascii: "]"))
     var rest = SearchPage(
       facets: found.facets.map { Facets($0) }, correction: found.correction, isPartial: found.isPartial ? true : nil,
@@ -147,7 +106,7 @@ public final class CatalogService: TitleSource {
   }
 
   /// Writes the next `SearchPage.Hit`.
-  private func write(_ hit: SearchHit, in language: String?, to writer: inout ByteWriter) {
+  private func write(_ hit: SearchHit, for viewer: Viewer, in language: String?, to writer: inout ByteWriter) {
     guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return }
     func add(_ lead: StaticString, _ value: JSON) {
       writer.append(lead)
@@ -159,7 +118,7 @@ public final class CatalogService: TitleSource {
       add(#","local_title":"#, .string(local))
     }
     writer.append(card.facts)
-    add(#","is_available":"#, .bool(shelf.isAvailable(number)))
+    add(#","is_available":"#, .bool(shelf.isAvailable(number, to: viewer)))
     writer.append(#","highlights":["# as StaticString)
     for (index, range) in hit.highlights.enumerated() {
       add(index == 0 ? #"{"start":"# : #",{"start":"#, .integer(Int64(range.lowerBound)))
@@ -167,22 +126,5 @@ public final class CatalogService: TitleSource {
       writer.uint8(UInt8(ascii: "}"))
     }
     writer.append("]}" as StaticString)
-  }
-
-  // MARK: Editors
-
-  /// - Throws: 412 where the request's If-Match names another version than the one that is read before the write.
-  func put(_ title: Title, _ request: WebRequest) async throws {
-    let title = request.json.optional("state") == nil ? try await store.keepingState([title])[0] : title
-    let old = try await store.title(title.id)
-    guard Precondition(request.head, tag: old.map { "\"\(Title.version($0.json.text))\"" }) == .holds else {
-      throw Problem.preconditionFailed
-    }
-    try await store.check(title)
-    try await store.put(
-      [title],
-      title.state == .withdrawn
-        ? .withdrawn : old == nil ? .added : title.state == .live && old?.state != .live ? .published : .edited,
-      members: old.map(title.changedMembers) ?? [], by: request.bearer?.subject ?? "")
   }
 }

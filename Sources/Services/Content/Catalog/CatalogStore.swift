@@ -66,6 +66,17 @@ struct CatalogStore {
     return lengths
   }
 
+  /// Each episode's own entry as it is stored, or one without settings.
+  func entries(of episodes: [Title.Episode]) async throws -> [Title] {
+    let stored = Dictionary(try await titles(episodes.map(\.id).filter { !$0.isEmpty }).map { ($0.id, $0) }) { $1 }
+    return episodes.map { stored[$0.id] ?? Title($0) }
+  }
+
+  /// For each ID its `Title.seriesID`, which an episode without an entry has too.
+  func markedSeries(of ids: [String]) async throws -> [String?] {
+    try await completing(ids.map { Title(id: $0, title: "") }).map(\.seriesID)
+  }
+
   /// For each of the titles, in order.
   func rights(_ ids: [String]) async throws -> [TitleRights] {
     try await read(each: ids, LicenceTable.rights)
@@ -100,15 +111,16 @@ struct CatalogStore {
   func check(_ title: Title) async throws {
     try title.checkNames()
     // An older node would drop them when it saves the title. Directors pass, so that files with them still import.
-    if !featureLevel().allows(.trailersAndLicensors),
-      title.trailerID != nil || title.licensor != nil || !title.otherLicensors.isEmpty
-    {
-      let refusal = FeatureGate.trailersAndLicensors.level.refusal(of: "A trailer or a licensor", at: featureLevel())
-      throw Problem(409, "feature-level", "The cluster's upgrade is not finished", "\(refusal).")
+    if title.trailerID != nil || title.hasLicensor {
+      try FeatureGate.trailersAndLicensors.require(for: "A trailer or a licensor", at: featureLevel())
+    }
+    if title.isAnnounced {
+      try FeatureGate.announcementsAndDeletions.require(for: "An announcement", at: featureLevel())
     }
     let ids = title.episodes.map(\.id)
-    for id in ids {
-      guard let other = shelf.series(of: id), other != title.id, try await self.title(other)?.episode(id) != nil
+    for (id, marked) in zip(ids, try await markedSeries(of: ids)) {
+      guard let other = marked ?? shelf.series(of: id), other != title.id,
+        try await self.title(other)?.episode(id) != nil
       else { continue }
       throw Problem.badRequest(
         "\(id) is an episode of \(other). Remove it from that series first.", pointer: "/episodes")
@@ -120,45 +132,80 @@ struct CatalogStore {
   }
 
   /// Writes titles, and then that they have changed; all of it may be done again.
-  /// - Parameter members: which have changed, where that is known.
-  func put(_ titles: [Title], _ kind: TitleChange.Kind, members: [String] = [], by editor: String) async throws {
+  /// - Parameters:
+  ///   - members: which have changed, where that is known.
+  ///   - keepsEpisodes: leaves a series' stored list as it is.
+  func put(
+    _ titles: [Title], _ kind: TitleChange.Kind, members: [String] = [], keepsEpisodes: Bool = false, by editor: String
+  ) async throws {
     let timestamp = session.nextTimestamp()
+    try await telling(of: titles, kind, members: members, by: editor, at: timestamp) {
+      let series = keepsEpisodes ? [] : titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
+      for one in series { try await markMovingEpisodes(of: one, at: timestamp - 1) }
+      try await write(titles.map(Self.details), at: timestamp)
+      try await write(series.flatMap { one in one.episodes.map { TitleTable.insert($0, of: one.id) } }, at: timestamp)
+      try await write(titles.map(TitleTable.insert), at: timestamp)
+      try await write(series.map { TitleTable.deleteEpisodes(of: $0.id) }, at: timestamp - 1)
+      for one in series { for episode in one.episodes { shelf.link(episode.id, to: one.id) } }
+      return titles
+    }
+  }
+
+  /// Writes only these episodes, so that it undoes no other editor's change to the series.
+  func put(_ episodes: [Title.Episode], into old: Title, by editor: String) async throws {
+    let known = Set(old.episodes)
+    let changed = episodes.filter { !known.contains($0) }
+    guard !changed.isEmpty else { return }
+    let ids = Set(changed.map(\.id))
+    let timestamp = session.nextTimestamp()
+    try await telling(of: [old], .edited, members: ["episodes"], by: editor, at: timestamp) {
+      let replaced = old.episodes.filter { ids.contains($0.id) }
+      // The new rows come first, so that no reader misses an episode that keeps its numbers.
+      try await write(changed.map { TitleTable.insert($0, of: old.id) }, at: timestamp)
+      try await write(replaced.map { TitleTable.delete($0, of: old.id) }, at: timestamp - 1)
+      for id in ids.sorted() { shelf.link(id, to: old.id) }
+      return try await titles([old.id])
+    }
+  }
+
+  /// Runs `write`, and records the versions and the changes of the titles that it returns.
+  private func telling(
+    of titles: [Title], _ kind: TitleChange.Kind, members: [String], by editor: String, at timestamp: Int64,
+    write: () async throws -> [Title]
+  ) async throws {
     var isTold = false
     defer { if !isTold { for title in titles { changes.owe(title.id) } } }
-    let series = titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
-    try await write(try await leavingEpisodes(of: series).flatMap(Self.details), at: timestamp - 1)
-    try await write(titles.flatMap(Self.details), at: timestamp)
-    try await write(titles.map(TitleTable.insert), at: timestamp)
-    try await write(series.map { TitleTable.deleteEpisodes(of: $0.id) }, at: timestamp - 1)
-    for one in series { for episode in one.episodes { shelf.link(episode.id, to: one.id) } }
-    let records = titles.flatMap { title in
-      let text = title.json.text
+    let records = try await write().flatMap { title in
+      let text = title.shown(in: title.seriesID).json.text
       let version = SimpleStatement(
         "INSERT INTO marquee.title_versions (video_id, version, at, editor, title) VALUES (?, ?, ?, ?, ?)",
         [.text(title.id), .text(Title.version(text)), .timestamp(timestamp / 1000), .text(editor), .text(text)])
-      return [version, changes.statement(title.id, kind, members: members, text: title.isSeries ? nil : text)]
+      let stored = title.isSeries ? nil : title.storedJSON.text
+      return [version, changes.statement(title.id, kind, members: members, text: stored)]
     }
-    try await write(records, at: timestamp)
+    try await self.write(records, at: timestamp)
     isTold = !RequestContext.hasLackedQuorum
   }
 
-  /// The titles, with the state and the schedule that the store has: who says nothing of these publishes nothing.
-  func keepingState(_ titles: [Title]) async throws -> [Title] {
-    zip(titles, try await completing(titles.map { Title(id: $0.id, title: "") })).map { title, known in
-      var title = title
-      title.keepState(of: known)
-      return title
-    }
+  /// Marks the episodes that are about to join or leave a series. They keep their settings, but cannot pass for films.
+  private func markMovingEpisodes(of series: Title, at timestamp: Int64) async throws {
+    let old = try await title(series.id)?.episodes ?? []
+    let moving = Set(old.map(\.id)).symmetricDifference(series.episodes.map(\.id)).subtracting([""])
+    let unmarked = try await entries(of: (old + series.episodes).filter { moving.contains($0.id) })
+      .filter { $0.seriesID != series.id }
+    try await write(unmarked.map { Self.details($0.stored(asEpisodeOf: series.id)) }, at: timestamp)
+    try await write(
+      unmarked.filter { shelf[$0.id]?.card != nil }.map { changes.statement($0.id, .touched) }, at: timestamp)
   }
 
-  /// What series have no more becomes a draft: it would be a film without their ratings and rights.
-  private func leavingEpisodes(of series: [Title]) async throws -> [Title] {
-    let kept = Set(series.flatMap(\.episodes).map(\.id) + [""])
-    return try await titles(series.map(\.id)).flatMap(\.episodes).filter { !kept.contains($0.id) }.map { episode in
-      var draft = Title(id: episode.id, title: episode.title)
-      draft.state = .draft
-      return draft
-    }
+  /// Deletes a title's rows. Its ID stays a draft, so that an encode that is published late does not play.
+  func remove(_ id: String) async throws {
+    var draft = Title(id: id, title: "")
+    draft.state = .draft
+    let versions = SimpleStatement("DELETE FROM marquee.title_versions WHERE video_id = ?", [.text(id)])
+    defer { changes.owe(id) }
+    _ = try await session.execute([TitleTable.deleteEpisodes(of: id), versions])
+    _ = try await session.execute([TitleTable.delete(id), Self.details(draft)])
   }
 
   private func write(_ statements: [SimpleStatement], at timestamp: Int64) async throws {
@@ -168,13 +215,10 @@ struct CatalogStore {
     }
   }
 
-  private static func details(_ title: Title) -> [SimpleStatement] {
-    [
-      SimpleStatement(
-        "INSERT INTO marquee.publications (video_id, details) VALUES (?, ?)",
-        [.text(title.id), .text(title.publicationText)])
-    ]
-      + title.episodes.map { TitleTable.insert($0, of: title.id) }
+  private static func details(_ title: Title) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.publications (video_id, details) VALUES (?, ?)",
+      [.text(title.id), .text(title.publicationText)])
   }
 
   // MARK: Versions
@@ -197,13 +241,6 @@ struct CatalogStore {
     let rows = try await session.execute(
       "SELECT title FROM marquee.title_versions WHERE video_id = ? AND version = ?", [.text(id), .text(version)])
     return try rows.first.map { try JSON(parsing: $0.required("title") as String) }
-  }
-}
-
-extension Title {
-  mutating func keepState(of stored: Title) {
-    state = stored.state
-    liveFromMilliseconds = liveFromMilliseconds ?? stored.liveFromMilliseconds
   }
 }
 

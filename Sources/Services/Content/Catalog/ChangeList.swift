@@ -27,7 +27,7 @@ struct TitleChange: Equatable, Sendable {
   fileprivate var text: String?
 
   /// As it was then; nil where whoever follows has to look.
-  var title: Title? { text.flatMap { try? Title(RequestValue(JSON(parsing: $0))) } }
+  var title: Title? { text.flatMap(Title.init(stored:)) }
 
   fileprivate init(_ row: ResultRow, hasTitle: Bool) throws(QueryFailure) {
     id = try row.required("id")

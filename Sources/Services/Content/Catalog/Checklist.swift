@@ -38,6 +38,7 @@ extension Checklist.Check {
   static func publication(of title: Title, nowMilliseconds: Int64) -> Self {
     var check = Self(name: "publication", isMet: title.isLive(atMilliseconds: nowMilliseconds))
     switch title.state {
+    case _ where title.deletedAtMilliseconds != nil: check.text = "It was deleted."
     case .draft: check.text = "It is a draft. Publish it."
     case .withdrawn: check.text = "It was withdrawn. Publish it again."
     case .live where check.isMet: check.text = "It is published."
@@ -81,9 +82,11 @@ extension Checklist.Check {
     return check
   }
 
-  static func maturity(of title: Title, country: String?) -> Self {
+  static func maturity(of title: Title, episode: Title?, country: String?) -> Self {
     let levels: [String] = ["kids", "teen", "adult"].filter {
-      title.suits(Viewer(plan: .basic, countries: [country], maturity: Maturity(level: $0)))
+      let viewer = Viewer(plan: .basic, countries: [country], maturity: Maturity(level: $0))
+      return WatchDecision(Restrictions(ratingOf: title), .episode(Restrictions(ratingOf: episode)), for: viewer, at: 0)
+        .isPlayable
     }
     return Self(
       name: "maturity", isMet: true, text: "Its rating admits these profiles: \(levels.joined(separator: ", ")).")
@@ -94,7 +97,7 @@ extension CatalogService {
   var checklistRoute: Route {
     Route(
       .get, "/api/v1/catalog/{video_id}/checklist", access: .content, operation: "titleChecklist",
-      summary: "Explains why a title is or is not shown in a country and on a plan. An episode gets its series' list.",
+      summary: "Explains why a title is or is not shown in a country and on a plan. An episode's series counts too.",
       query: [
         RouteField("country", .string, isRequired: false, "ISO 3166. Default: a viewer whose country is unknown."),
         RouteField("plan", .oneOf(Plan.names)),
@@ -114,15 +117,31 @@ extension CatalogService {
   private func checklist(of id: String, country: String?, plan: Plan) async throws -> Checklist {
     guard let title = try await title(holding: id) else { throw Shelf.noTitle }
     let now = world.clock.wallMilliseconds
+    let viewer = Viewer(plan: plan, countries: [country])
+    let episode = try await store.entries(of: title.episodes.filter { $0.id == id }).first?.asEpisode
+    let rights = try await store.rights([title.id, id])
+    let subject = episode ?? title
     // A series has too many episodes to ask the store about each.
     let encodedCount =
-      title.episodes.isEmpty
-      ? try await store.encoded([title.id]).count : title.episodes.count { shelf[$0.id]?.isEncoded == true }
-    let rights = try await store.rights([title.id])[0]
+      subject.episodes.isEmpty
+      ? try await store.encoded([id]).count : title.episodes.count { shelf[$0.id]?.isEncoded == true }
+    func stricter(_ series: Checklist.Check, _ own: Checklist.Check) -> Checklist.Check {
+      guard episode != nil, !series.isMet else { return own }
+      var check = series
+      check.text = "Its series: " + check.text
+      return check
+    }
+    var publication = stricter(
+      .publication(of: title, nowMilliseconds: now), .publication(of: subject, nowMilliseconds: now))
+    let licence = stricter(
+      .licence(rights[0], for: viewer, nowMilliseconds: now), .licence(rights[1], for: viewer, nowMilliseconds: now))
+    let decisions = try await facts.decisions(onEpisodesOf: subject, Restrictions(), for: viewer).values
+    if publication.isMet, encodedCount > 0, !decisions.isEmpty, !decisions.contains(where: \.isPlayable) {
+      publication = Checklist.Check(name: "publication", text: "None of its episodes is released here yet.")
+    }
     let checks: [Checklist.Check] = [
-      .publication(of: title, nowMilliseconds: now), .encode(of: title, encodedCount: encodedCount),
-      .licence(rights, for: Viewer(plan: plan, countries: [country]), nowMilliseconds: now),
-      .maturity(of: title, country: country),
+      publication, .encode(of: subject, encodedCount: encodedCount), licence,
+      .maturity(of: title, episode: episode, country: country),
     ]
     return Checklist(videoID: title.id, isShown: checks.allSatisfy(\.isMet), checks: checks)
   }

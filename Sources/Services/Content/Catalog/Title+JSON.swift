@@ -13,7 +13,7 @@ extension Title: APIObject {
   static let maxEpisodes = 2000
   fileprivate static let maxSynopsisBytes = 16_384
   /// The year 9999's end.
-  private static let maxMilliseconds: Int64 = 253_402_300_799_999
+  static let maxMilliseconds: Int64 = 253_402_300_799_999
   private static let fieldNames = fields.map(\.name)
 
   /// - Parameter id: nil: the value's `video_id`.
@@ -75,6 +75,36 @@ extension Title: APIObject {
     field("translations", &translations, "The title and synopsis, by language.", presence: .defaulted)
     field("licensor", &licensor, "Whom the reports credit with the title's viewing.")
     field("other_licensors", &otherLicensors.unlessEmpty, "The first that applies takes the place of licensor.")
+    field("is_announced", &isAnnounced.unlessFalse, "For a scheduled episode: viewers see its name and date early.")
+    field("episode_of", &seriesID, "An episode's series. It is hidden unless that lists it.") {
+      try $0.identifier(maxBytes: Self.maxIDBytes)
+    }
+  }
+
+  /// What is stored with the publication, but is not for editors to set.
+  private mutating func listHistory(_ field: inout APIFields) {
+    field("episode_state", &episodeState)
+    field("published_at_ms", &publishedAtMilliseconds)
+    field("deleted_at_ms", &deletedAtMilliseconds)
+  }
+
+  private mutating func takeHistory(from stored: JSON) {
+    episodeState = stored["episode_state"]?.string.flatMap(PublicationState.init)
+    publishedAtMilliseconds = stored["published_at_ms"]?.integer
+    deletedAtMilliseconds = stored["deleted_at_ms"]?.integer
+  }
+
+  /// All that is stored of it.
+  var storedJSON: JSON {
+    var copy = self
+    return .object(apiMembers + APIFields.members { copy.listHistory(&$0) })
+  }
+
+  /// Nil unless the text is a `storedJSON`.
+  init?(stored text: String) {
+    guard let json = try? JSON(parsing: text), let title = try? Title(RequestValue(json)) else { return nil }
+    self = title
+    takeHistory(from: json)
   }
 
   public mutating func validate(_ json: RequestValue) throws(Problem) {
@@ -129,6 +159,14 @@ extension Array {
   }
 }
 
+extension Bool {
+  /// For the same reason.
+  fileprivate var unlessFalse: Self? {
+    get { self ? true : nil }
+    set { self = newValue ?? false }
+  }
+}
+
 extension Title.Translation: APIObject {
   public static let blank = Self(title: "", synopsis: nil)
 
@@ -176,6 +214,7 @@ extension Title {
       copy.listPublication(&$0)
       copy.listMarkers(&$0)
       copy.listCredits(&$0)
+      copy.listHistory(&$0)
     }
     return JSON.object(members).text
   }
@@ -203,5 +242,8 @@ extension Title {
     trailerID = known.trailerID
     licensor = known.licensor
     otherLicensors = known.otherLicensors
+    isAnnounced = known.isAnnounced
+    seriesID = known.seriesID
+    takeHistory(from: .object(members))
   }
 }

@@ -43,7 +43,6 @@ public struct ImportReport: APIObject, Sendable {
 
 /// One import. Loop-bound.
 struct TitleImport {
-  private typealias Line = (title: Title, hasState: Bool)
 
   private static let maxLineBytes = 1 << 20
   /// Titles that are written side by side.
@@ -53,11 +52,12 @@ struct TitleImport {
 
   let store: CatalogStore
   let editor: String
+  let nowMilliseconds: Int64
 
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
   func run(_ body: RequestBody) async throws -> ImportReport {
     var report = ImportReport()
-    var titles: [Line] = []
+    var titles: [TitleEdit] = []
     var rest: [UInt8] = []
     var number = 0
     var waitingBytes = 0
@@ -65,11 +65,14 @@ struct TitleImport {
       number += 1
       guard !line.allSatisfy({ $0 <= 0x20 }) else { return }
       do {
-        let (title, hasState) = try Self.title(line)
+        var edit = try Self.title(line)
+        let title = edit.title
+        if store.shelf.isDeleted(title.id) { throw Shelf.deleted }
         // Its episodes are held against the lines before it, too.
         if title.isSeries { try await write(&titles, &report) }
         try await store.check(title)
-        titles.append((title, hasState))
+        if title.isSeries { edit.title.episodes += try await deletedEpisodes(missingFrom: title) }
+        titles.append(edit)
       } catch let problem as Problem { report.refuse(number, problem) }
     }
     while let piece = try await body.next() {
@@ -93,31 +96,44 @@ struct TitleImport {
     return report
   }
 
-  private func write(_ titles: inout [Line], _ report: inout ImportReport) async throws {
+  private func write(_ titles: inout [TitleEdit], _ report: inout ImportReport) async throws {
     guard !titles.isEmpty else { return }
     // Where two lines are about one title the last counts.
     let last = Dictionary(titles.map { ($0.title.id, $0) }) { $1 }.values.sorted { $0.title.id < $1.title.id }
     let stored = try await store.completing(last.map { Title(id: $0.title.id, title: "") })
-    try await store.put(zip(last, stored).map(Self.merged), .imported, by: editor)
+    try await store.put(zip(last, stored).map(merged), .imported, by: editor)
     report.importedCount += titles.count
     titles = []
   }
 
+  /// An export leaves them out, but their deletion can still be undone.
+  private func deletedEpisodes(missingFrom series: Title) async throws -> [Title.Episode] {
+    try await store.title(series.id)?.episodes.filter { episode in
+      store.shelf.isDeleted(episode.id)
+        && !series.episodes.contains { $0.id == episode.id || $0.label == episode.label }
+    } ?? []
+  }
+
   /// A file of metadata must neither publish a title nor take its viewing from its licensor.
-  private static func merged(_ line: Line, _ stored: Title) -> Title {
-    var title = line.title
-    if !line.hasState { title.keepState(of: stored) }
+  private func merged(_ line: TitleEdit, _ stored: Title) -> Title {
+    let slot = store.shelf[stored.id]
+    let isNew = slot?.card == nil && store.shelf.isWhole && stored.publishedAtMilliseconds == nil
+    var title = line.result(
+      replacing: stored, isNew: isNew, seriesID: store.shelf.series(of: stored.id) ?? line.title.seriesID,
+      now: nowMilliseconds)
+    // All that are added on one day share a date, so that the order of a file does not decide New Releases.
+    if isNew { title.publishedAtMilliseconds? -= nowMilliseconds % CivilTime.millisecondsPerDay }
     title.licensor = title.licensor ?? stored.licensor
     if title.otherLicensors.isEmpty { title.otherLicensors = stored.otherLicensors }
     if title.trailerID == nil, title.episode(stored.trailerID) == nil { title.trailerID = stored.trailerID }
     return title
   }
 
-  private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> Line {
+  private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> TitleEdit {
     let json: JSON
     // Editors on Windows begin a file with a byte order mark.
     let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
     do { json = try JSON(parsing: text) } catch { throw .badRequest("The line is not JSON: \(error).") }
-    return (try Title(importing: json), json["state"]?.string != nil)
+    return TitleEdit(title: try Title(importing: json), hasState: json["state"]?.string != nil)
   }
 }

@@ -14,7 +14,7 @@ struct TitleListPage: APIObject, Sendable {
     var title = ""
     var type = "movie"
     var year: Int64?
-    var status = TitleListQuery.Status.live
+    var status = TitleStatus.live
     var isAvailable = false
     var endingWindows: [RightsWindow]?
 
@@ -40,8 +40,6 @@ struct TitleListPage: APIObject, Sendable {
 }
 
 struct TitleListQuery: Sendable {
-  enum Status: String, CaseIterable, APIValue, Sendable { case draft, scheduled, live, withdrawn }
-
   private struct Match {
     var number: Int
     /// The lower comes first.
@@ -52,7 +50,7 @@ struct TitleListQuery: Sendable {
   static let pageTitles = 50
   static let fields = [
     RouteField("q", .string, isRequired: false, "Parts of the name or the ID. Case and accents do not matter."),
-    RouteField("status", Status.apiKind(isRequest: true), isRequired: false),
+    RouteField("status", TitleStatus.apiKind(isRequest: true), isRequired: false, "Default: all but deleted."),
     RouteField(
       "ending_within_days", .integer, isRequired: false,
       "Only titles and episodes with a licence that ends this soon, the first to end first. Not withdrawn ones."),
@@ -60,7 +58,7 @@ struct TitleListQuery: Sendable {
   ]
 
   private let text: String
-  private let status: Status?
+  private let status: TitleStatus?
   private let ending: Range<Int64>?
   private let offset: Int
   private let nowMilliseconds: Int64
@@ -68,7 +66,7 @@ struct TitleListQuery: Sendable {
   init(_ query: RequestValue, nowMilliseconds: Int64) throws(Problem) {
     self.nowMilliseconds = nowMilliseconds
     text = try query.optional("q")?.text(maxBytes: 512) ?? ""
-    status = try query.optional("status").map { value throws(Problem) in try Status(request: value) }
+    status = try query.optional("status").map { value throws(Problem) in try TitleStatus(request: value) }
     let days = try query.optional("ending_within_days")?.integer(in: 1...366)
     ending = days.map { nowMilliseconds..<nowMilliseconds + $0 * 86_400_000 }
     offset = try query.optional("offset")?.int(in: 0...1_000_000) ?? 0
@@ -102,7 +100,7 @@ struct TitleListQuery: Sendable {
       let title = slot.card?.title
       return TitleListPage.Entry(
         videoID: slot.id, title: title?.title ?? "", type: title?.isSeries == true ? "series" : "movie",
-        year: title?.year, status: status(of: slot), isAvailable: shelf.isAvailable(number),
+        year: title?.year, status: status(of: slot), isAvailable: shelf.hasVideo(number),
         endingWindows: endingWindows(of: slot))
     }
     return TitleListPage(total: numbers.count, titles: entries)
@@ -110,6 +108,7 @@ struct TitleListQuery: Sendable {
 
   private func isCandidate(_ slot: Shelf.Slot) -> Bool {
     guard slot.card != nil || slot.isEncoded, status == nil || status == status(of: slot) else { return false }
+    if status(of: slot) == .deleted { return status == .deleted }
     guard let windows = endingWindows(of: slot) else { return !slot.isEpisode }
     return !windows.isEmpty && status(of: slot) != .withdrawn
   }
@@ -118,13 +117,9 @@ struct TitleListQuery: Sendable {
     ending.map { slot.rights?.windows(endingIn: $0) ?? [] }
   }
 
-  private func status(of slot: Shelf.Slot) -> Status {
+  private func status(of slot: Shelf.Slot) -> TitleStatus {
     guard let title = slot.card?.title else { return .live }
-    switch title.state {
-    case .draft: return .draft
-    case .withdrawn: return .withdrawn
-    case .live: return title.isLive(atMilliseconds: nowMilliseconds) ? .live : .scheduled
-    }
+    return TitleStatus(slot.isEpisode ? title.asEpisode : title, nowMilliseconds: nowMilliseconds)
   }
 }
 

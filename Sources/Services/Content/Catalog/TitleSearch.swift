@@ -92,7 +92,7 @@ final class TitleSearch {
     if let mask = masks.get(audience) { return mask }
     let mask = Availability { [shelf] id in
       guard let number = shelf.number(of: id), shelf.filter(for: viewer)(number) else { return false }
-      return isAvailable.map { $0 == shelf.isAvailable(number) } ?? true
+      return isAvailable.map { $0 == shelf.isAvailable(number, to: viewer) } ?? true
     }
     masks.set(audience, mask)
     return mask

@@ -110,10 +110,20 @@ struct TitlePage: APIObject {
     static var blank: Self { Self() }
     var episode = Title.Episode.blank
     var isAvailable = false
+    var availableFromMilliseconds: Int64?
+    var rating: String?
+    var thumbnail: String?
+    var positionMilliseconds: Int64?
+    var isWatched: Bool?
 
     mutating func list(_ field: inout APIFields) {
       episode.list(&field)
-      field("is_available", &isAvailable)
+      field("is_available", &isAvailable, "Whether this profile may play it now.")
+      field("available_from_ms", &availableFromMilliseconds, "The release date of an announced episode.")
+      field("maturity_rating", &rating, "Its own, if it has one.")
+      field("thumbnail", &thumbnail, "The URL of its image.")
+      field("position_ms", &positionMilliseconds, "Where it resumes.")
+      field("is_watched", &isWatched)
     }
   }
 
@@ -124,6 +134,9 @@ struct TitlePage: APIObject {
   var isAvailable: Bool?
   var isOnMyList: Bool?
   var thumb: Thumb?
+  var playEpisodeID: String?
+  var audioLanguages: Set<String>?
+  var subtitleLanguages: Set<String>?
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &title.id)
@@ -133,5 +146,8 @@ struct TitlePage: APIObject {
     field("is_available", &isAvailable, "Whether the title can be played yet.")
     field("is_on_my_list", &isOnMyList)
     field("thumb", &thumb)
+    field("play_episode_id", &playEpisodeID, "The episode that a manifest request for the series would start.")
+    field("audio_languages", &audioLanguages, "Of the film, or of that episode.")
+    field("subtitle_languages", &subtitleLanguages)
   }
 }

@@ -86,14 +86,14 @@ extension LicensingService: Service {
         body: .request(TakeDownRequest.self),
         answers: [
           (204, "The title is taken down."), (400, "The request is malformed."),
-          (404, "Nothing is published under this id."),
+          (404, "No such title."),
           Self.noQuorum,
         ]
       ) { request in
         let why = try TakeDownRequest(request: request.json).why
         // Whoever mistypes an id must not believe that it is done.
-        guard try await self.isPublished(try request.videoID) else {
-          throw Problem(404, "no-title", "No such title", "Nothing is published under this video_id.")
+        guard try await self.isKnown(try request.videoID) else {
+          throw Problem(404, "no-title", "No such title", "No title, episode or encode has this video_id.")
         }
         try await self.takeDown(try request.videoID, why: why)
         return WebResponse(204)

@@ -15,13 +15,15 @@ public final class LicensingService {
   private let available: AvailableSession
   private let countryProblem: () -> String?
   private let world: World
+  private let shelf: Shelf
 
   /// - Parameter countryProblem: why viewers' countries cannot be relied on; nil if they can.
-  public init(session: Session, world: World, countryProblem: @escaping () -> String?) {
+  public init(session: Session, shelf: Shelf, world: World, countryProblem: @escaping () -> String?) {
     self.session = StrongSession(session: session)
     available = AvailableSession(session: session, clock: world.clock)
     self.countryProblem = countryProblem
     self.world = world
+    self.shelf = shelf
   }
 
   public static var settings: [any SettingsGroup.Type] { [LicensingSettings.self] }
@@ -56,6 +58,12 @@ public final class LicensingService {
     let now = why == nil ? nil : world.clock.wallMicroseconds / 1000
     try await session.settle(LicenceTable.takeDown(videoID, atMilliseconds: now, why: why))
     if why != nil { try await TakeDowns.announce(in: session, world: world) }
+  }
+
+  /// Whether it is in the catalogue in any state, or has an encode.
+  func isKnown(_ videoID: String) async throws(QueryFailure) -> Bool {
+    let (encode, exists) = try await available.read(EncodeTable.read(.length, of: videoID), TitleTable.exists(videoID))
+    return encode != nil || exists || shelf.series(of: videoID) != nil
   }
 
   /// A series has no encode of its own.

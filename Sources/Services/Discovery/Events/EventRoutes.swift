@@ -57,9 +57,14 @@ extension EventService: Service {
 
   private func sums(_ query: RequestValue) async throws -> [QualityTotals] {
     let group = try query["by"].oneOf(Quality.groups + ["edge", "hour"])
-    let sums = try await quality.sums(
-      by: group, hours: query["hours"].integer(in: 1...(group == "edge" ? 168 : 744)),
-      of: query.optional("video_id")?.identifier())
+    let hours = try query["hours"].integer(in: 1...(group == "edge" ? 168 : 744))
+    let videoID = try query.optional("video_id")?.identifier()
+    var sums: [String: QualitySums] = [:]
+    for id in [videoID] + shelf.episodesWithLicensors(of: videoID ?? "") {
+      for (name, part) in try await quality.sums(by: group, hours: hours, of: id) {
+        sums[(group == "video_id" ? shelf.series(of: name) : nil) ?? name, default: QualitySums()].add(part)
+      }
+    }
     let ordered = sums.sorted {
       group == "hour" ? $0.key < $1.key : ($1.value[.starts], $0.key) < ($0.value[.starts], $1.key)
     }

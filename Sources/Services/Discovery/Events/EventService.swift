@@ -24,6 +24,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   private let world: World
   private let titles: any TitleSource
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
+  private var budgets = PlayedTimeBudgets()
   private var takenEvents = 0
   /// Whether an edge cache has this name. Sums are kept only for those, since a player may send any text.
   private let isEdge: (String) -> Bool
@@ -98,19 +99,30 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
         "The limit is \(Self.eventsPerSecond) events per second for each account. Resend these later.",
         retryAfterSeconds: EventBatch.maxEvents / Self.eventsPerSecond)
     }
-    batch.videoID = try await title(holding: batch.videoID)
+    let titleID = try await title(holding: batch.videoID)
+    batch.videoID = try await creditedID(of: titleID, batch, request.profile.id)
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
-    let canHavePlayed = try await recorder?.accepts(request.profile, playing: batch.videoID) ?? true
+    let canHavePlayed = try await recorder?.accepts(request.profile, playing: titleID) ?? true
     // Licensors are paid by the time in these events.
     if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
+    budgets.dropExcess(from: &batch, nowMilliseconds: world.clock.wallMilliseconds)
     try await counter.writer.keep(batch, region: viewer.region)
     if canHavePlayed { try record(batch, of: request) }
     if batch.events.contains(where: { $0.kind == .start }) {
       try await count(
-        Play(request.profile, videoID: batch.videoID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))
+        Play(request.profile, videoID: titleID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))
     }
     takenEvents += batch.events.count
+  }
+
+  /// An app that names only the series is taken to play the episode of its bookmark.
+  private func creditedID(of titleID: String, _ batch: EventBatch, _ profileID: UUID) async throws -> String {
+    var episodeID = batch.videoID == titleID ? batch.episodeID : batch.videoID
+    if episodeID == nil, !shelf.episodesWithLicensors(of: titleID).isEmpty {
+      episodeID = try await session.read(ViewingTable.bookmark(of: titleID, profileID: profileID))?.bookmark.episodeID
+    }
+    return shelf.creditedID(of: titleID, episodeID: episodeID)
   }
 
   private func record(_ batch: EventBatch, of request: WebRequest) throws {

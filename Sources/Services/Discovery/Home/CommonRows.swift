@@ -29,13 +29,15 @@ final class CommonRows {
     (self.viewer, self.rankings, self.shelf) = (viewer, rankings, shelf)
     let admits = shelf.filter(for: viewer)
     func shown(_ places: [Chart.Place]?) -> [Int] {
-      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter { admits($0) && shelf.isAvailable($0) }
+      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter {
+        admits($0) && shelf.isAvailable($0, to: viewer)
+      }
     }
     let (here, world) = (shelf.charts[viewer.region], shelf.charts[Chart.world])
     played = shown(here?.top) + shown(world?.top)
     let leaving = rankings.ending.picks { number in
-      let then = shelf.slots[number].rights?.refusal(of: viewer, nowMilliseconds: now + Rankings.soonMilliseconds)
-      return then == .ended && admits(number)
+      let then = shelf.decision(on: shelf.slots[number].id, for: viewer, at: now + Rankings.soonMilliseconds)
+      return then.refusal == .licence(.ended) && admits(number)
     }
     let trending = (shown(here?.trending) + shown(world?.trending)).picks(where: admits)
     let popular = [played, rankings.popular].joined().picks(where: admits)

@@ -117,7 +117,8 @@ extension HomeService: Service {
     var writer = ByteWriter()
     writer.append(utf8: "{")
     shelf.write(
-      videos: picks.prefix(Self.firstPicks).map { (Int($0.number), []) }, in: try request.profile.language, to: &writer)
+      videos: picks.prefix(Self.firstPicks).map { (Int($0.number), []) }, for: try shelf.viewer(of: request),
+      in: try request.profile.language, to: &writer)
     writer.close(with: [])
     return WebResponse(200, json: writer.take())
   }

@@ -20,6 +20,8 @@ struct Visitor {
   var personal = PersonalRows()
   /// What those rows were made of besides the above, and when; nil where they are to be made.
   var made: (recommender: Int64?, shelf: Int, at: Instant)?
+  /// The shelf's `termsEpoch` when Continue Watching was made. That row follows episodes at once.
+  var termsEpoch = 0
   /// The seeds of the experiments that know of its visit.
   var experiments: [Int64] = []
 }
@@ -107,6 +109,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     if !isKnown { await read(profile, into: &visitor) }
     let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
     if isKnown, hasRows(visitor), visitor.experiments == seeds {
+      if visitor.termsEpoch != shelf.termsEpoch { keep(&visitor, as: profile.id) }
       counts.warm += 1
     } else {
       if visitor.experiments != seeds { world.spawner.spawn { try? await self.experiments.noteShown(to: profile.id) } }
@@ -150,14 +153,18 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     if !hasRows(visitor) {
       visitor.personal = rowMaker(for: visitor).make()
       visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
+    } else if let index = visitor.personal.rows.firstIndex(where: { $0.kind == .continueWatching }) {
+      visitor.personal.rows[index] = rowMaker(for: visitor).continueWatching()
     }
+    visitor.termsEpoch = shelf.termsEpoch
     visitors.set(profileID, visitor, bytes: Int64(512 + visitor.taste.byteCount + visitor.personal.byteCount))
     visitors.evict(downTo: Int64(maxCacheBytes))
   }
 
   func rowMaker(for visitor: Visitor) -> RowMaker {
     RowMaker(
-      taste: visitor.taste, language: visitor.language, shelf: shelf, admits: shelf.filter(for: visitor.viewer),
+      taste: visitor.taste, viewer: visitor.viewer, language: visitor.language, shelf: shelf,
+      admits: shelf.filter(for: visitor.viewer),
       common: commonRows(visitor.viewer), recommender: recommender()?.recommender,
       nowMilliseconds: world.clock.wallMilliseconds)
   }
@@ -197,7 +204,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
       guard world.clock.now - ranked.at >= pause else { return }
     }
     let (state, slots, now) = ((shelfEpoch, shelf.isWhole, world.clock.now), shelf.slots, world.clock.wallMilliseconds)
-    let available = slots.indices.map(shelf.isAvailable)
+    let available = slots.indices.map { shelf.isAvailable($0) }
     if !slots.isEmpty { rankings = try await world.workers.run { Rankings(slots, available: available, now: now) } }
     ranked = state
     rankingsEpoch += 1

@@ -144,7 +144,7 @@ struct Page {
     JSON.write(row.title, to: &writer)
     writer.uint8(UInt8(ascii: ","))
     let videos = stretch.places.map { (Int(row.picks[$0].number), row.details.isEmpty ? [] : row.details[$0]) }
-    shelf.write(videos: videos, in: visitor.language, to: &writer)
+    shelf.write(videos: videos, for: visitor.viewer, in: visitor.language, to: &writer)
     let hasMore = stretch.next < row.picks.count
     writer.close(with: Self.cursors(ofRow: row.id, isWhole: isWhole).next(hasMore ? String(stretch.next) : nil))
   }

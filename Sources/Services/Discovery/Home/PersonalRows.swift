@@ -33,6 +33,7 @@ struct RowMaker {
   }
 
   let taste: Taste
+  let viewer: Viewer
   let language: String?
   let shelf: Shelf
   let admits: (Int) -> Bool
@@ -84,13 +85,19 @@ struct RowMaker {
     return Liked(number: number, card: card, weight: weight(card.title))
   }
 
-  private func continueWatching() -> Row {
-    var row = Row(.continueWatching, "Continue Watching", why: "You have not finished it.", [])
-    for one in taste.watched where row.picks.count < Row.maxTitles {
+  /// By the last viewing, or by the release of the next episode if that is later.
+  func continueWatching() -> Row {
+    var found: [(number: Int, resumption: Resumption, since: Int64)] = []
+    for one in taste.watched where found.count < Row.maxTitles || one.bookmark.episodeID != nil {
       guard one.atMilliseconds > taste.marks.hiddenAt[one.videoID] ?? .min, let number = shelf.number(of: one.videoID),
         admits(number), let title = shelf.slots[number].card?.title,
-        let resumption = taste.resumption(of: one, in: title, shelf)
+        let resumption = taste.resumption(of: one, in: title, shelf, for: viewer)
       else { continue }
+      let release = resumption.episode.flatMap { shelf[$0.id]?.card?.title.releaseMilliseconds }
+      found.append((number, resumption, max(one.atMilliseconds, release ?? .min)))
+    }
+    var row = Row(.continueWatching, "Continue Watching", why: "You have not finished it.", [])
+    for (number, resumption, _) in found.sorted(by: { $0.since > $1.since }).prefix(Row.maxTitles) {
       let details = PickDetails(
         progressPercent: Int((resumption.progress * 100).rounded()),
         positionMilliseconds: resumption.positionMilliseconds, episode: resumption.episode?.label,
@@ -104,7 +111,9 @@ struct RowMaker {
   /// What those who watched these have watched besides; where too few have, what has their people or their genres.
   private func similar(to causes: [Liked], not seen: Set<Int32>) -> [Row.Pick] {
     guard !causes.isEmpty else { return [] }
-    let isNew = { (number: Int) in !seen.contains(Int32(number)) && admits(number) && shelf.isAvailable(number) }
+    let isNew = { (number: Int) in
+      !seen.contains(Int32(number)) && admits(number) && shelf.isAvailable(number, to: viewer)
+    }
     var picks = recommended(after: causes, where: isNew)
     guard picks.count < Page.rowTitles else { return picks }
     let latest = causes.prefix(3)

@@ -6,6 +6,8 @@ import Titles
 struct Rankings: Sendable {
   /// A title whose rights end within so long is leaving soon.
   static let soonMilliseconds: Int64 = 30 * 86_400_000
+  /// A date of publication may come from another node's clock.
+  private static let skewMilliseconds: Int64 = 10_000
 
   /// Playable titles: as editors rate them, then the newest.
   private(set) var popular: [Int] = []
@@ -28,12 +30,21 @@ struct Rankings: Sendable {
   init(_ slots: [Shelf.Slot], available: [Bool], now: Int64) {
     // Numbers differ from node to node, and pages must not.
     let listed = slots.indices.filter { slots[$0].isListed }.sorted { slots[$0].id < slots[$1].id }
-    let since = slots.map { $0.card?.title.newSinceMilliseconds ?? .min }
+    var since = slots.map { $0.card?.title.newSinceMilliseconds ?? .min }
+    // A series is as new as its latest episode.
+    for slot in slots where slot.isEncoded {
+      guard let series = slot.series, let release = slot.card?.title.releaseMilliseconds,
+        WatchDecision(slots[series].restrictions, .episode(slot.restrictions), for: nil, at: now).isPlayable
+      else { continue }
+      since[series] = max(since[series], release)
+    }
+    let years = slots.map { $0.card?.title.year ?? 0 }
     let worth = slots.map { $0.card?.title.popularity ?? 0 }
-    let ranked = listed.sorted { (worth[$0], since[$0]) > (worth[$1], since[$1]) }
+    let ranked = listed.sorted { (worth[$0], since[$0], years[$0]) > (worth[$1], since[$1], years[$1]) }
     popular = ranked.filter { available[$0] }
     upcoming = ranked.filter { !available[$0] }
-    newest = popular.filter { since[$0] > .min && since[$0] <= now }.sorted { since[$0] > since[$1] }
+    newest = popular.filter { since[$0] > .min && since[$0] <= now + Self.skewMilliseconds }
+      .sorted { (since[$0], years[$0]) > (since[$1], years[$1]) }
     for number in popular {
       for genre in slots[number].card?.title.genres ?? [] { byGenre[genre, default: []].append(number) }
     }
@@ -46,6 +57,6 @@ struct Rankings: Sendable {
 extension Title {
   /// When it went live, else about when its year began; since 1970.
   var newSinceMilliseconds: Int64? {
-    liveFromMilliseconds ?? year.map { (min(max($0, 0), 9999) - 1970) * 31_556_952_000 }
+    releaseMilliseconds ?? year.map { (min(max($0, 0), 9999) - 1970) * 31_556_952_000 }
   }
 }

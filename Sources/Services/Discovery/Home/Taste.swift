@@ -76,9 +76,10 @@ struct Taste: Equatable {
   }
 
   /// Nil for a finished title, and for a special whose detour has not been read.
-  func resumption(of one: Watched, in title: Title, _ shelf: Shelf) -> Resumption? {
+  func resumption(of one: Watched, in title: Title, _ shelf: Shelf, for viewer: Viewer) -> Resumption? {
     let detour = detours[one.videoID]
-    let resumption = title.resumption(after: one.bookmark, regular: detour?.regular, shelf)
+    let resumption = ViewingOrder(of: title, shelf, for: viewer).resumption(
+      after: one.bookmark, regular: detour?.regular)
     let isGuess = detour == nil && title.isInSpecial(one.bookmark) && resumption?.episode?.isSpecial == false
     return isGuess ? nil : resumption
   }

@@ -123,7 +123,8 @@ extension ListService: Service {
     let page = shown.dropFirst(try cursors.offset(request.query)).prefix(Self.pageTitles)
     var writer = ByteWriter()
     writer.append(utf8: "{")
-    shelf.write(videos: page.map { ($0, $1.apiMembers) }, in: profile.language, to: &writer)
+    shelf.write(
+      videos: page.map { ($0, $1.apiMembers) }, for: try shelf.viewer(of: request), in: profile.language, to: &writer)
     writer.close(with: cursors.next(page.endIndex < shown.count ? "\(page.endIndex)" : nil))
     return WebResponse(200, json: writer.take())
   }

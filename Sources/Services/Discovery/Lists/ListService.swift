@@ -41,8 +41,11 @@ public final class ListService {
   /// - Throws: 404 where the profile is not shown it.
   func title(of request: WebRequest) async throws -> String {
     let title = try await titles.title(holding: request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes))
-    guard let title, title.isLive(atMilliseconds: clock.wallMilliseconds), title.suits(try shelf.viewer(of: request))
-    else { throw Shelf.noTitle }
+    guard let title else { throw Shelf.noTitle }
+    let restrictions = Restrictions(title, rights: shelf[title.id]?.rights)
+    guard WatchDecision(restrictions, for: try shelf.viewer(of: request), at: clock.wallMilliseconds).isVisible else {
+      throw Shelf.noTitle
+    }
     return title.id
   }
 

@@ -140,10 +140,9 @@ final class PublicPages {
   private func view(of whole: Title, _ edition: Edition) async -> TitleView {
     var title = whole
     let viewers = edition.visitor.viewers
-    title.episodes.removeAll { shelf[$0.id]?.isOpen(to: viewers, nowMilliseconds: clock.wallMilliseconds) != true }
+    title.episodes.removeAll { episode in !viewers.contains { shelf.decision(on: episode.id, for: $0).isPlayable } }
     var view = TitleView(title, edition.t)
-    // A series without artwork has its first episode's.
-    view.hasBackdrop = await sources.hasBackdrop([whole.id] + whole.episodes.prefix(1).map(\.id)) ?? false
+    view.hasBackdrop = await sources.hasBackdrop(shelf.picturedIDs(of: whole.id)) ?? false
     return view
   }
 }

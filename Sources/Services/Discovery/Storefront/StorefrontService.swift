@@ -140,8 +140,7 @@ public final class StorefrontService: Service {
       ) { request in
         guard self.isOpen else { throw Trailers.missing }
         let visitor = self.visitor(request)
-        return WebResponse(
-          try await self.sources.trailers.grant(request, to: visitor.viewers) { visitor.filter(self.shelf)($0) })
+        return WebResponse(try await self.sources.trailers.grant(request, to: visitor.viewers))
       },
       Route(
         .get, "/api/v1/titles/{video_id}/trailer", access: .profile, lookup: .withAccount, importance: .browsing,
@@ -149,8 +148,7 @@ public final class StorefrontService: Service {
         query: [Profile.field], answers: [granted] + Profile.refusals, result: .response(Trailer.self)
       ) { request in
         let viewer = try self.shelf.viewer(of: request)
-        return WebResponse(
-          try await self.sources.trailers.grant(request, to: [viewer]) { self.shelf.filter(for: viewer)($0) })
+        return WebResponse(try await self.sources.trailers.grant(request, to: [viewer]))
       },
     ]
   }

@@ -4,7 +4,6 @@
 // for one file of that encode.
 
 import Base
-import Media
 import Sessions
 import Titles
 import Web
@@ -29,20 +28,20 @@ public struct Trailers {
 
   private let session: AvailableSession
   private let shelf: Shelf
-  private let addresses: MediaAddresses
+  private let signer: MediaSigner
   private let clock: any Clock
 
-  public init(session: AvailableSession, shelf: Shelf, addresses: MediaAddresses, clock: any Clock) {
+  public init(session: AvailableSession, shelf: Shelf, signer: MediaSigner, clock: any Clock) {
     self.session = session
     self.shelf = shelf
-    self.addresses = addresses
+    self.signer = signer
     self.clock = clock
   }
 
-  /// The trailer's encode, if one of the viewers may play it. The caller has checked that they may see the title.
+  /// The trailer's encode, if one of the viewers may play it.
   func encode(for title: Title, _ viewers: [Viewer]) async throws -> EncodeRow? {
-    guard shelf.isWhole, let id = title.trailerID, let slot = shelf[id], slot.card?.title.state == .draft,
-      !slot.isEpisode, slot.isOpen(to: viewers, nowMilliseconds: clock.wallMilliseconds),
+    guard shelf.isWhole, let id = title.trailerID, let slot = shelf[id], !slot.isEpisode, slot.isEncoded,
+      permit(for: viewers, Restrictions(title, rights: shelf[title.id]?.rights), slot.restrictions) != nil,
       let encode = try await session.read(EncodeTable.read(.trailer, of: id)),
       try (encode.durationMilliseconds ?? .max) <= Self.maxMilliseconds,
       try encode.variants.allSatisfy({ $0["protection"] == nil })
@@ -50,23 +49,23 @@ public struct Trailers {
     return encode
   }
 
-  func grant(_ request: WebRequest, to viewers: [Viewer], admits: (Int) -> Bool) async throws -> Trailer {
-    guard let number = shelf.number(of: request.parameters["video_id"] ?? ""), admits(number),
+  private func permit(for viewers: [Viewer], _ title: Restrictions, _ trailer: Restrictions) -> WatchPermit? {
+    viewers.compactMap { try? WatchDecision(title, .trailer(trailer), for: $0, at: clock.wallMilliseconds).permit() }
+      .first
+  }
+
+  func grant(_ request: WebRequest, to viewers: [Viewer]) async throws -> Trailer {
+    guard let number = shelf.number(of: request.parameters["video_id"] ?? ""), shelf.slots[number].isListed,
       let title = shelf.slots[number].card?.title, let encode = try await encode(for: title, viewers),
       let dash = try encode.dashPath, let hls = try encode.hlsPath
     else { throw Self.missing }
     // The shelf may not know of a take-down yet.
-    for rights in try await session.read([title.id, encode.videoID].map(LicenceTable.rights)) {
-      let isLicensed = viewers.contains { rights.refusal(of: $0, nowMilliseconds: clock.wallMilliseconds) == nil }
-      guard isLicensed else { throw Self.missing }
-    }
-    let playback = request.ids.time
+    let rights = try await session.read([title.id, encode.videoID].map(LicenceTable.rights))
+    let own = Restrictions(shelf[try encode.videoID]?.card?.title, rights: rights[1])
+    guard let permit = permit(for: viewers, Restrictions(title, rights: rights[0]), own) else { throw Self.missing }
     let seconds = try (encode.durationMilliseconds ?? 0) / 1000 + Self.spareSeconds
-    let pass = addresses.pass(for: playback, nowSeconds: clock.wallSeconds, lifetimeSeconds: seconds)
-    func url(_ file: String) -> String {
-      let grant = MediaAddresses.Grant(file: file, maxLines: Self.maxLines, playback: playback)
-      return request.arrival.mediaOrigin + addresses.path(grant, pass: pass).text
-    }
+    let pass = signer.pass(for: request.ids.time, permit, lasting: .seconds(seconds))
+    func url(_ file: String) -> String { request.arrival.mediaOrigin + pass.path(of: file, maxLines: Self.maxLines) }
     return Trailer(manifests: ManifestURLs(dash: url(dash), hls: url(hls)))
   }
 }

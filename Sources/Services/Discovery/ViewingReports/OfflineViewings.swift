@@ -18,7 +18,7 @@ private struct OfflineViewing: APIObject {
   mutating func list(_ field: inout APIFields) {
     field.profileID()
     field("viewing_id", &id, "A random UUID that the device makes whenever it starts to play a download.")
-    field("video_id", &videoID) { try $0.identifier(maxBytes: Title.maxIDBytes) }
+    field("video_id", &videoID, "The film's or the episode's.") { try $0.identifier(maxBytes: Title.maxIDBytes) }
     field("started_at_ms", &startedAtMilliseconds, "Within the last 30 days, and the same in each report.")
     field("played_ms", &playedMilliseconds, "The time played since then, without pauses and skipped parts.") {
       try $0.integer(in: 1...CivilTime.millisecondsPerDay)
@@ -70,14 +70,19 @@ final class OfflineViewings {
       throw Problem(429, "rate", "Too many reports", "Resend this one later.", retryAfterSeconds: 10)
     }
     let title = try await titles.title(holding: viewing.videoID)
-    guard title?.hasBeenLive(atMilliseconds: now) ?? (shelf[viewing.videoID]?.isEncoded == true) else {
+    let titleID = title?.id ?? viewing.videoID
+    // It may have become a draft since it was downloaded.
+    let own = title?.episode(viewing.videoID) == nil ? nil : try await titles.entry(viewing.videoID)?.asEpisode
+    let isKnown = title?.hasBeenLive(atMilliseconds: now) ?? (shelf[viewing.videoID]?.isEncoded == true)
+    if !isKnown || own?.hasBeenLive(atMilliseconds: now) == false, try await !log.wasAllowed(profile, toPlay: titleID) {
       throw shelf.isWhole ? Shelf.noTitle : Shelf.notReady
     }
+    let limit = PlayedTime.limit(from: viewing.startedAtMilliseconds, until: now)
     let record = PlaybackRecord(
-      id: viewing.id, videoID: title?.id ?? viewing.videoID, country: try shelf.viewer(of: request).region,
-      startedAtMilliseconds: viewing.startedAtMilliseconds, isCompleted: viewing.isCompleted,
-      offlineMilliseconds: viewing.playedMilliseconds)
-    guard try await log.accepts(profile, playing: record.videoID) else {
+      id: viewing.id, videoID: shelf.creditedID(of: titleID, episodeID: viewing.videoID),
+      country: try shelf.viewer(of: request).region, startedAtMilliseconds: viewing.startedAtMilliseconds,
+      isCompleted: viewing.isCompleted, offlineMilliseconds: min(viewing.playedMilliseconds, limit))
+    guard try await log.accepts(profile, playing: titleID) else {
       throw request.json["video_id"].refused("The account has no plan, and has not downloaded this title.")
     }
     _ = try await session.execute([

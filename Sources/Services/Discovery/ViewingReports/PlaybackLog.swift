@@ -42,7 +42,11 @@ public final class PlaybackLog: PlaybackRecorder {
   /// A report may arrive after the plan has ended, or before this node knows of a new one.
   public func accepts(_ profile: Profile, playing videoID: String) async throws -> Bool {
     guard needsPlan, profile.isCustomer, !profile.hasPlan else { return true }
-    return try await session.read(allowedVideoIDs(profile.userID)).contains { (shelf.series(of: $0) ?? $0) == videoID }
+    return try await wasAllowed(profile, toPlay: videoID)
+  }
+
+  func wasAllowed(_ profile: Profile, toPlay videoID: String) async throws -> Bool {
+    try await session.read(allowedVideoIDs(profile.userID)).contains { (shelf.series(of: $0) ?? $0) == videoID }
   }
 
   public func note(_ activity: PlaybackActivity) {
@@ -84,8 +88,9 @@ public final class PlaybackLog: PlaybackRecorder {
       return nil
     }
     let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: activity.address)
+    let region = if case .granted(let region) = activity.kind { region } else { viewer.region }
     let record = PlaybackRecord(
-      id: activity.playbackID, videoID: activity.videoID, country: viewer.region, startedAtMilliseconds: start)
+      id: activity.playbackID, videoID: activity.videoID, country: region, startedAtMilliseconds: start)
     let playback = ActivePlayback(record, profileID: profile.id, now: world.clock.wallMilliseconds)
     playbacks[record.id] = playback
     ordered.append(playback)

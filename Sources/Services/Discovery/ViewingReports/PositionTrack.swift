@@ -1,6 +1,8 @@
 // Estimates the time played from a player's positions, for players that send no events. Each node keeps the points that
 // it hears, and the estimate is made from their union. So a repeated point adds nothing, and a lost one is bridged.
 
+import Titles
+
 struct PositionTrack {
   /// In milliseconds.
   struct Point: Comparable {
@@ -16,7 +18,6 @@ struct PositionTrack {
   private static let maxGapMilliseconds = maxUnsavedMilliseconds + 120_000
   private static let heartbeatMilliseconds: Int64 = 20_000
   private static let slackMilliseconds: Int64 = 2000
-  private static let maxSpeed: Int64 = 2
 
   var points: [Point] = []
 
@@ -35,14 +36,14 @@ struct PositionTrack {
       let gap = later.time - earlier.time
       let playable = gap <= Self.maxGapMilliseconds ? gap : Self.heartbeatMilliseconds
       let step = later.position - earlier.position
-      if (0...playable * Self.maxSpeed + Self.slackMilliseconds).contains(step) {
+      if (0...playable * PlayedTime.maxSpeed + Self.slackMilliseconds).contains(step) {
         played += step
       } else if gap <= Self.heartbeatMilliseconds + Self.slackMilliseconds {
         // A seek, with playing before and after it.
         played += gap
       }
     }
-    return played
+    return min(played, PlayedTime.limit(from: start, until: ordered[ordered.count - 1].time))
   }
 
   private static func isSteady(from earlier: Point, to later: Point) -> Bool {

@@ -16,12 +16,13 @@ public final class ViewingReportService: Service {
 
   public init(
     session: AvailableSession, shelf: Shelf, world: World, log: PlaybackLog, events: any PlayedTimeArchive,
-    titles: any TitleSource
+    titles: any TitleSource, purgedTitles: @escaping () async throws -> [String: DeletedTitle]
   ) {
     self.session = session
     self.log = log
     clock = world.clock
-    queue = CountQueue(MonthCounter(session: session, shelf: shelf, world: world, events: events))
+    queue = CountQueue(
+      MonthCounter(session: session, shelf: shelf, world: world, events: events, purgedTitles: purgedTitles))
     offline = OfflineViewings(session: session, shelf: shelf, world: world, titles: titles, log: log)
   }
 

@@ -17,7 +17,7 @@ public struct AccountRecord: Equatable, Sendable {
   public var signIns: [SignIn] = []
   public var streams: [PlayingStream] = []
   public var downloads: [Download] = []
-  /// Downloads that were given back, and until when their addresses are good, milliseconds since 1970.
+  /// Downloads that were given back, and until when they count, in milliseconds since 1970.
   public var returnedUntil: [UUID: Int64] = [:]
   /// Their ids: what else is known of them stands in `marquee.profiles`.
   public var profiles: [UUID] = []

@@ -78,7 +78,7 @@ public final class AccountStore {
   /// One stream, without its device's name; nil once its end has been acknowledged.
   public func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
     let select = SimpleStatement(
-      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at FROM \(Self.table)"
+      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at, lock_id FROM \(Self.table)"
         + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
     return try await session.readCommitted(select).first.map(PlayingStream.init)
   }
@@ -144,22 +144,23 @@ extension AccountStore {
 
   public static func put(_ signIn: SignIn, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
-      "INSERT INTO \(table) (user_id, kind, id, device, esn, turn, created_at, used_at, lock_id)"
-        + " VALUES (?, 'session', ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO \(table) (user_id, kind, id, device, esn, turn, created_at, used_at, lock_id, held_until)"
+        + " VALUES (?, 'session', ?, ?, ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(signIn.id), .text(signIn.device), .text(signIn.esn), .int(signIn.turn),
         .timestamp(signIn.createdMilliseconds),
         .timestamp(signIn.usedMilliseconds), .uuid(signIn.lockID),
+        signIn.activeMilliseconds.map { .timestamp($0) } ?? .unset,
       ])
   }
 
   public static func put(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
-      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan)"
-        + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan, lock_id)"
+        + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(stream.id), .uuid(stream.sessionID), .text(stream.device), .text(stream.videoID),
-        .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.stored),
+        .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.stored), stream.lockID.map { .uuid($0) } ?? .unset,
       ])
   }
 
@@ -171,11 +172,12 @@ extension AccountStore {
 
   public static func put(_ download: Download, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
-      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, profile_id, held_until)"
-        + " VALUES (?, 'download', ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, profile_id, held_until, used_at)"
+        + " VALUES (?, 'download', ?, ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(download.id), .uuid(download.sessionID), .text(download.device), .text(download.videoID),
         .uuid(download.profileID), .timestamp(download.expiresMilliseconds),
+        .timestamp(download.fetchUntilMilliseconds),
       ])
   }
 
@@ -183,7 +185,7 @@ extension AccountStore {
   public static func remove(_ signIn: SignIn, _ record: AccountRecord, of userID: UUID) -> [SimpleStatement] {
     [remove("session", signIn.id, of: userID)]
       + record.streams.filter { $0.sessionID == signIn.id }.map { remove($0, of: userID) }
-      + record.downloads.filter { $0.sessionID == signIn.id }.map { remove($0, of: userID) }
+      + record.downloads.filter { $0.sessionID == signIn.id }.flatMap { giveBack($0, of: userID) }
   }
 
   public static func remove(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
@@ -194,10 +196,12 @@ extension AccountStore {
     remove("download", download.id, of: userID)
   }
 
-  public static func put(returned id: UUID, until milliseconds: Int64, of userID: UUID) -> SimpleStatement {
-    SimpleStatement(
+  /// Ends a download. It counts towards the daily limit until its URLs would have expired.
+  public static func giveBack(_ download: Download, of userID: UUID) -> [SimpleStatement] {
+    let returned = SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, held_until) VALUES (?, 'returned', ?, ?)",
-      [.uuid(userID), .uuid(id), .timestamp(milliseconds)])
+      [.uuid(userID), .uuid(download.id), .timestamp(download.fetchUntilMilliseconds)])
+    return [remove(download, of: userID), returned]
   }
 
   public static func remove(returned id: UUID, of userID: UUID) -> SimpleStatement {
@@ -224,6 +228,7 @@ extension SignIn {
     turn = try row.required("turn")
     usedMilliseconds = try row.required("used_at")
     lockID = try row.optional("lock_id")
+    activeMilliseconds = try row.optional("held_until")
   }
 }
 
@@ -234,6 +239,7 @@ extension PlayingStream {
       videoID: try row.optional("video_id") ?? "")
     heldUntilMilliseconds = try row.required("held_until")
     plan = try row.optional("plan").flatMap(Entitlement.init(stored:))
+    lockID = try row.optional("lock_id")
     if let bytes: Int64 = try row.optional("turn") {
       budget = StreamBudget(endsAtMilliseconds: try row.required("used_at"), bytes: bytes)
     }
@@ -246,6 +252,9 @@ extension Download {
       id: try row.required("id"), sessionID: try row.optional("session_id"), device: try row.optional("device") ?? "",
       videoID: try row.optional("video_id") ?? "", profileID: try row.required("profile_id"))
     expiresMilliseconds = try row.required("held_until")
+    // Earlier releases store only the expiry.
+    let derived = expiresMilliseconds - Self.lifetimeMilliseconds + Self.fetchMilliseconds
+    fetchUntilMilliseconds = max(derived, try row.optional("used_at") ?? 0)
   }
 }
 
@@ -257,8 +266,9 @@ extension AccountStore {
       One account's decisions, in one order: version is new with each change, which names the one before. By kind, a
       row is a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock
       that it has opened), a stream (with its lease and the plan that it began with), a download, a returned download
-      whose URLs still work (all three until held_until), or a profile. leaving is the email address's digest while
-      the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
+      that still counts (all three until held_until), or a profile. leaving is the email address's digest while
+      the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at. A
+      download has the expiry of its URLs in used_at, and a session the start of its profile's rest in held_until.
       """,
       """
       (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN STATIC, leaving TEXT STATIC, kind

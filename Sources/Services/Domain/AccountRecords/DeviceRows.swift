@@ -19,6 +19,8 @@ public struct SignIn: Equatable, Sendable, APIListItem {
   public var usedMilliseconds: Int64
   /// The lock of the profile that this device unlocked last.
   public var lockID: UUID?
+  /// When that profile was unlocked, or was last found playing on this device. Nil if an earlier release unlocked it.
+  public var activeMilliseconds: Int64?
   private var isCaller = false
 
   public init(id: UUID, device: String, esn: String?, createdMilliseconds: Int64) {
@@ -72,6 +74,8 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   /// The plan that its manifest was cut to.
   public var plan: Entitlement?
   public var heldUntilMilliseconds: Int64 = 0
+  /// That of its profile, if it has a PIN.
+  public var lockID: UUID?
   /// Nil unless the stream is metered.
   public var budget: StreamBudget?
 
@@ -91,6 +95,9 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
 }
 
 public struct Download: Equatable, Sendable, OnDevice, APIListItem {
+  public static let lifetimeMilliseconds: Int64 = 30 * 86_400_000
+  /// How long a device may take to fetch it.
+  public static let fetchMilliseconds: Int64 = 86_400_000
   public static let listName = "downloads"
   public static let blank = Download(id: .blank, sessionID: nil, device: "", videoID: "", profileID: .blank)
 
@@ -99,7 +106,9 @@ public struct Download: Equatable, Sendable, OnDevice, APIListItem {
   public var device: String
   public var videoID: String
   public var profileID: UUID
-  public var expiresMilliseconds: Int64 = 0
+  public var expiresMilliseconds = Int64.max
+  /// When the URLs of its last renewal expire.
+  public var fetchUntilMilliseconds: Int64 = 0
 
   public init(id: UUID, sessionID: UUID?, device: String, videoID: String, profileID: UUID) {
     self.id = id

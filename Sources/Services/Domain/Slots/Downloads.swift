@@ -5,6 +5,8 @@
 import AccountRecords
 import Base
 import Sessions
+import Titles
+import Web
 import World
 
 /// The part of `Downloads` that playback uses, and that its tests replace.
@@ -16,15 +18,22 @@ public protocol DownloadSlots {
 
 /// Loop-bound.
 public final class Downloads: DownloadSlots {
-  static let lifetimeMilliseconds: Int64 = 30 * 86_400_000
-  /// So long the addresses of a download are good, also when it was given back.
-  private static let addressMilliseconds: Int64 = 86_400_000
+  public static let table = ServiceTable(
+    "marquee.download_urls",
+    "Which download each set of media URLs belongs to, for the day that they last.",
+    "(playback_id UUID PRIMARY KEY, user_id UUID, download_id UUID) WITH default_time_to_live = 86400")
 
   private let store: AccountStore
+  private let session: AvailableSession
+  private let takeDowns: TakeDowns
+  private let shelf: Shelf
   private let clock: any Clock
 
-  public init(store: AccountStore, clock: any Clock) {
+  public init(store: AccountStore, session: AvailableSession, takeDowns: TakeDowns, shelf: Shelf, clock: any Clock) {
     self.store = store
+    self.session = session
+    self.takeDowns = takeDowns
+    self.shelf = shelf
     self.clock = clock
   }
 
@@ -32,17 +41,21 @@ public final class Downloads: DownloadSlots {
     download.expiresMilliseconds + AccountStore.skewMilliseconds > clock.wallMilliseconds
   }
 
-  /// Lets a device keep a title for 30 days from now. Where it has the title already that download goes on.
+  /// Lets a device keep a title until it expires, for 30 days at most. If it has the title, that download goes on.
+  /// - Parameter download: its ID is the playback's, for which its URLs are signed.
   /// - Parameter limit: how many an account may have.
   /// - Returns: the download as it stands.
   /// - Throws: `DownloadRefusal`; `StreamRefusal.signedOut`; `request` where no quorum answers.
   public func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download {
     guard limit > 0 else { throw DownloadRefusal.notInPlan }
-    let until = clock.wallMilliseconds + Self.lifetimeMilliseconds
-    return try await store.change(userID) { record in
+    let until = min(download.expiresMilliseconds, clock.wallMilliseconds + Download.lifetimeMilliseconds)
+    let fetchUntil = clock.wallMilliseconds + Download.fetchMilliseconds
+    let kept: Download = try await store.change(userID) { record in
       try record.check(download.sessionID)
       let known = record.downloads.first { $0.videoID == download.videoID && $0.isSameDevice(as: download) }
-      if let known, known.expiresMilliseconds >= until { return (known, []) }
+      if let known, known.expiresMilliseconds == until, known.fetchUntilMilliseconds >= fetchUntil {
+        return (known, [])
+      }
       let others = record.downloads.filter { isLive($0) && $0.id != known?.id }
       guard others.count < limit else { throw DownloadRefusal.full(others) }
       let returned = record.returnedUntil.filter { $0.value > clock.wallMilliseconds }
@@ -52,6 +65,7 @@ public final class Downloads: DownloadSlots {
       var next = download
       next.id = known?.id ?? download.id
       next.expiresMilliseconds = until
+      next.fetchUntilMilliseconds = fetchUntil
       let gone = record.downloads.filter { !others.contains($0) && $0.id != next.id }
       let over = record.returnedUntil.keys.filter { returned[$0] == nil }.sorted { "\($0)" < "\($1)" }
       return (
@@ -60,6 +74,34 @@ public final class Downloads: DownloadSlots {
           + [AccountStore.put(next, of: userID)]
       )
     }
+    try await ifTableExists {
+      try await session.execute(
+        "INSERT INTO marquee.download_urls (playback_id, user_id, download_id) VALUES (?, ?, ?)",
+        [.uuid(download.id), .uuid(userID), .uuid(kept.id)])
+    }
+    return kept
+  }
+
+  /// When a playback's URLs expire at the latest, in seconds since 1970. 0 unless they are a current download's.
+  func urlExpirySeconds(of playbackID: UUID) async throws -> Int64 {
+    let rows = try await ifTableExists {
+      try await session.execute(
+        "SELECT user_id, download_id FROM marquee.download_urls WHERE playback_id = ?", [.uuid(playbackID)])
+    }
+    guard let row = rows?.first else { return 0 }
+    let id: UUID = try row.required("download_id")
+    guard let download = try await store.read(row.required("user_id")).downloads.first(where: { $0.id == id }),
+      try await !isRevoked(download)
+    else { return 0 }
+    return min(download.expiresMilliseconds, download.fetchUntilMilliseconds) / 1000
+  }
+
+  private func isRevoked(_ download: Download) async throws -> Bool {
+    do { try await takeDowns.check(download.videoID) } catch LicenceRefusal.takenDown { return true }
+    // The shelf may not have caught up with a download of the last seconds.
+    let grantedAt = download.fetchUntilMilliseconds - Download.fetchMilliseconds
+    guard shelf.isWhole, clock.wallMilliseconds > grantedAt + AccountStore.skewMilliseconds else { return false }
+    return !shelf.decision(on: download.videoID, for: nil).isReleased
   }
 
   /// What the device that asks keeps by this id, also where its time has run out.
@@ -78,13 +120,16 @@ public final class Downloads: DownloadSlots {
   public func end(_ id: UUID, of userID: UUID) async throws {
     try await store.change(userID) { record in
       guard let download = record.downloads.first(where: { $0.id == id }) else { return ((), []) }
-      let until = download.expiresMilliseconds - Self.lifetimeMilliseconds + Self.addressMilliseconds
-      let rest = until > clock.wallMilliseconds ? [AccountStore.put(returned: id, until: until, of: userID)] : []
-      return ((), [AccountStore.remove(download, of: userID)] + rest)
+      return ((), AccountStore.giveBack(download, of: userID))
     }
   }
 
-  public func kept(_ userID: UUID) async throws(QueryFailure) -> [Download] {
-    try await store.read(userID).downloads.filter(isLive)
+  /// Ends those that nobody may watch any more. A device deletes the downloads that are not listed.
+  public func kept(_ userID: UUID) async throws -> [Download] {
+    var kept: [Download] = []
+    for download in try await store.read(userID).downloads where isLive(download) {
+      if try await isRevoked(download) { try await end(download.id, of: userID) } else { kept.append(download) }
+    }
+    return kept
   }
 }

@@ -1,4 +1,4 @@
-// Answers media servers' questions about streams from the store. For a metered stream, a check is its heartbeat.
+// Answers media servers' questions about streams and downloads. For a metered stream, a check is its heartbeat.
 
 import AccountRecords
 import Base
@@ -14,14 +14,16 @@ public final class StreamChecks: StreamAuthority {
   private static let reserveDivisor: Int64 = 64
 
   private let streams: Streams
+  private let downloads: Downloads
   private let clock: any Clock
   /// The token of each metered stream's last renewal through this node.
   private var leaseTokens = BoundedCache<UUID, String>(capacity: 32_768)
   /// What this node has granted each stream without a quorum. The stored budget does not show it.
   private var provisionalBytes = BoundedCache<UUID, Int64>(capacity: 32_768)
 
-  public init(streams: Streams, clock: any Clock) {
+  public init(streams: Streams, downloads: Downloads, clock: any Clock) {
     self.streams = streams
+    self.downloads = downloads
     self.clock = clock
   }
 
@@ -32,7 +34,10 @@ public final class StreamChecks: StreamAuthority {
 
   public func check(_ check: StreamCheck) async throws -> StreamAllowance {
     guard let userID = check.meteredUserID else {
-      return StreamAllowance(endsAt: try await streams.urlExpirySeconds(of: check.streamID))
+      let limit = nowSeconds + passSeconds
+      let end = try await streams.urlExpirySeconds(of: check.streamID)
+      return StreamAllowance(
+        endsAt: end > 0 ? end : min(limit, try await downloads.urlExpirySeconds(of: check.streamID)))
     }
     do {
       return try await streams.grace.run {

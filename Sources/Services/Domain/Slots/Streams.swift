@@ -85,6 +85,12 @@ public final class Streams: StreamSlots {
     return (live, silent)
   }
 
+  /// In milliseconds since 1970.
+  public func lastRenewal(of stream: PlayingStream) async -> Int64 {
+    let extended = try? await leases.lastKnownHeldUntilMilliseconds(of: stream.id)
+    return max(stream.heldUntilMilliseconds, extended ?? 0) - Self.leaseMilliseconds
+  }
+
   private var leaseRowSeconds: Int64 { addresses.lifetimeSeconds + 2 * Self.leaseMilliseconds / 1000 }
 
   private func urlExpiryMilliseconds(heldUntil: Int64) -> Int64 {

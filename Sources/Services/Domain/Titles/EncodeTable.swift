@@ -67,6 +67,7 @@ public enum EncodeTable {
   public enum Columns: String {
     case length = "video_id, duration_ms"
     case origin = "job_id, encoding_profile, variants"
+    case languages = "duration_ms, audio_tracks, subtitle_tracks"
     case thumbnails = "trick_play_path, holders"
     case trailer = "video_id, dash_path, hls_path, duration_ms, variants"
     case listing = "video_id, dash_path, hls_path, duration_ms, holders"
@@ -142,6 +143,10 @@ public enum EncodeTable {
     return SimpleStatement(
       "UPDATE marquee.encodes SET dash_path = ?, hls_path = ?, variants = ?, audio_tracks = ?, subtitle_tracks = ?,"
         + " quality = ? WHERE video_id = ?", (texts + [videoID]).map { .text($0) })
+  }
+
+  public static func delete(_ videoID: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
   }
 
   public static func set(holders: [String], publishedAtMilliseconds: Int64, of videoID: String) -> SimpleStatement {

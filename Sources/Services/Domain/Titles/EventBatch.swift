@@ -48,13 +48,14 @@ public struct EventBatch: APIObject {
   public static let maxEvents = 100
   public static let maxAgeHours: Int64 = 24
   /// How far a device's clock may be ahead.
-  fileprivate static let maxAheadMilliseconds: Int64 = 300_000
+  public static let maxAheadMilliseconds: Int64 = 300_000
   /// Sums are kept for these, and for `other`.
   private static let devices = ["smart_tv", "phone", "tablet", "web", "console", "set_top_box"]
 
   public static var blank: Self { Self() }
   public var sessionID = UUID.blank
   public var videoID = ""
+  public var episodeID: String?
   public var device = ""
   public var edge: String?
   public var events: [PlaybackEvent] = []
@@ -81,6 +82,7 @@ public struct EventBatch: APIObject {
       return id
     }
     field("video_id", &videoID) { try $0.identifier(maxBytes: Title.maxIDBytes) }
+    field("episode_id", &episodeID, "For a series.") { try $0.identifier() }
     field("device_type", &device, "\(Self.devices.joined(separator: ", ")); any other is counted as other.") {
       let device = try $0.text()
       return Self.devices.contains(device) ? device : "other"

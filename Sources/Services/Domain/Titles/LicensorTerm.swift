@@ -17,6 +17,8 @@ public struct LicensorTerm: Hashable, Sendable {
 }
 
 extension Title {
+  public var hasLicensor: Bool { licensor != nil || !otherLicensors.isEmpty }
+
   /// - Parameter day: as `2026-12-24`.
   public func licensor(in country: String, on day: String) -> String? {
     otherLicensors.first { $0.covers(country, on: day) }?.name ?? licensor

@@ -7,10 +7,10 @@ import Web
 public struct Marker: Hashable, Sendable {
   private static let kinds = ["intro", "recap", "credits"]
 
-  var kind: String
-  var fromMilliseconds: Int64
+  public var kind: String
+  public var fromMilliseconds: Int64
   var toMilliseconds: Int64
-  var episodeID: String?
+  public var episodeID: String?
 }
 
 extension Marker: APIObject {

@@ -7,7 +7,7 @@ import Viewers
 public struct PlaybackActivity: Sendable {
   public enum Kind: Sendable {
     /// A manifest was granted to a player that may never report.
-    case granted
+    case granted(region: String)
     case started
     /// An event has stated a played time.
     case timed
@@ -17,7 +17,7 @@ public struct PlaybackActivity: Sendable {
   public let kind: Kind
   public let playbackID: UUID
   public let profile: Profile
-  /// A film's or a series'.
+  /// As `Shelf.creditedID` gives it.
   public let videoID: String
   /// The client's IP address.
   public let address: String
@@ -45,12 +45,30 @@ public protocol PlaybackRecorder: AnyObject {
   func save(_ playbackID: UUID) async throws
 }
 
+/// What the reports need to know of a title after its deletion.
+public struct DeletedTitle: Sendable {
+  public let title: Title
+  public let seriesID: String?
+
+  public init(_ title: Title, seriesID: String?) {
+    self.title = title
+    self.seriesID = seriesID
+  }
+}
+
 /// A sum of players' events.
 public struct PlayedTime: Sendable {
   public let videoID: String
   public let country: String
   public let starts: Int64
   public let milliseconds: Int64
+
+  public static let maxSpeed: Int64 = 2
+
+  /// The most that can have been played between two times, which may come from different clocks.
+  public static func limit(from start: Int64, until now: Int64) -> Int64 {
+    maxSpeed * max(0, now - start) + EventBatch.maxAheadMilliseconds
+  }
 
   public init(videoID: String, country: String, starts: Int64, milliseconds: Int64) {
     self.videoID = videoID

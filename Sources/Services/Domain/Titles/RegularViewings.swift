@@ -10,6 +10,13 @@ extension AvailableSession {
   /// Older viewings are not searched.
   private static let maxViewings = 5000
 
+  /// - Parameter take: is given each page, the newest first, and says whether to go on.
+  func scanHistory(of profileID: UUID, spawner: Spawner, take: ([ViewingRow]) throws -> Bool) async throws {
+    try await scan(ViewingTable.history(of: profileID, limit: Self.maxViewings), pageRows: 250, spawner: spawner) {
+      try take($0)
+    }
+  }
+
   /// A profile's latest viewing of a regular episode in each of these series that has one, by the series' ID.
   public func regularViewings(
     of series: [Title], profileID: UUID, spawner: Spawner
@@ -17,8 +24,7 @@ extension AvailableSession {
     var wanted = Dictionary(series.map { ($0.id, $0) }) { first, _ in first }
     var found: [String: Bookmark] = [:]
     guard !wanted.isEmpty else { return found }
-    try await scan(ViewingTable.history(of: profileID, limit: Self.maxViewings), pageRows: 250, spawner: spawner) {
-      rows in
+    try await scanHistory(of: profileID, spawner: spawner) { rows in
       for row in rows {
         guard let title = wanted[try row.videoID] else { continue }
         let viewing = try row.bookmark

@@ -19,12 +19,11 @@ public final class Shelf {
     /// As the encoder has measured it.
     public fileprivate(set) var durationMilliseconds: Int64?
     /// Nil: it may be shown everywhere.
-    public fileprivate(set) var rights: TitleRights?
+    public var rights: TitleRights? { restrictions.rights }
+    public fileprivate(set) var restrictions = Restrictions()
     /// The number of the series whose episode it is.
-    fileprivate var series: Int?
+    public fileprivate(set) var series: Int?
     fileprivate var hasEpisodes = false
-    /// Nil where it differs by country.
-    fileprivate var maturity: Maturity?
 
     public var isEpisode: Bool { series != nil }
   }
@@ -33,6 +32,9 @@ public final class Shelf {
     503, "catalog", "The catalogue is still loading", "Try again shortly, or use another node.", retryAfterSeconds: 2)
   public static let noTitle = Problem(
     404, "no-title", "No such title", "No title has this video_id, or this profile may not see it.")
+  public static let deleted = Problem(
+    409, "title-deleted", "The title was deleted",
+    "Undo the deletion first, in the desk or with marquee title undelete, or use another ID.")
   /// Titles and episodes; more are not taken.
   private static let maxSlots = 1_000_000
 
@@ -44,7 +46,7 @@ public final class Shelf {
   public private(set) var chartsEpoch = 0
   /// Grows when a title changes, comes or goes.
   public private(set) var titlesEpoch = 0
-  /// Grows when rights or encodes change, and when a window opens or shuts.
+  /// Grows when rights, encodes or episodes change, and when a window or a schedule takes effect.
   public private(set) var termsEpoch = 0
   /// Whether any title has had rights or ratings by country.
   public private(set) var hasTerms = false
@@ -70,6 +72,12 @@ public final class Shelf {
   /// The id of the series whose episode this is.
   public func series(of id: String) -> String? { numbers[id].flatMap { slots[$0].series }.map { slots[$0].id } }
 
+  /// Itself or with its series.
+  public func isDeleted(_ id: String) -> Bool {
+    guard let slot = self[id] else { return false }
+    return slot.restrictions.isDeleted || slot.series.map { slots[$0].restrictions.isDeleted } == true
+  }
+
   func isTakenDown(_ id: String) -> Bool { hasTerms && numbers[id].flatMap { slots[$0].rights?.takeDown } != nil }
 
   /// The numbers of the titles that somebody acts in or has directed.
@@ -88,16 +96,54 @@ public final class Shelf {
   /// Says of titles' numbers whether the viewer is shown them now. Good until the loop goes on.
   public func filter(for viewer: Viewer) -> (Int) -> Bool {
     { [slots, now = clock.wallMilliseconds] number in
-      guard slots[number].isListed else { return false }
-      let suits = slots[number].maturity.map { $0 <= viewer.maturity } ?? slots[number].card?.title.suits(viewer)
-      return suits == true && slots[number].rights?.refusal(of: viewer, nowMilliseconds: now) == nil
+      slots[number].isListed && WatchDecision.refusal(ofTitle: slots[number].restrictions, for: viewer, at: now) == nil
     }
   }
 
-  /// Whether it can be played yet: a series, once an episode can.
-  public func isAvailable(_ number: Int) -> Bool {
+  /// For a film, or an episode within its series. A series has no video of its own.
+  /// - Parameter time: since 1970; nil for now.
+  public func decision(on id: String, for viewer: Viewer?, at time: Int64? = nil) -> WatchDecision {
+    let slot = self[id] ?? Slot(id: id)
+    return WatchDecision(
+      slot.series.map { slots[$0].restrictions } ?? slot.restrictions,
+      slot.isEpisode ? .episode(slot.restrictions) : .whole, hasVideo: slot.isEncoded, for: viewer,
+      at: time ?? clock.wallMilliseconds)
+  }
+
+  /// Whether a title that is shown can be played yet: a series, once an episode can.
+  /// - Parameter viewer: nil for anybody.
+  public func isAvailable(_ number: Int, to viewer: Viewer? = nil) -> Bool {
+    guard slots[number].hasEpisodes else { return slots[number].isEncoded }
+    return slots[number].card?.title.episodes.contains { decision(on: $0.id, for: viewer).isPlayable } ?? false
+  }
+
+  /// Whether it or one of its episodes has an encode, in whatever state.
+  public func hasVideo(_ number: Int) -> Bool {
     guard slots[number].hasEpisodes else { return slots[number].isEncoded }
     return slots[number].card?.title.episodes.contains { self[$0.id]?.isEncoded == true } ?? false
+  }
+
+  /// Whose images stand for a title, in order. A series without any shows an episode's that suits all its viewers.
+  public func picturedIDs(of id: String) -> [String] {
+    guard isWhole, let series = self[id] else { return [id] }
+    let episode = series.card?.title.episodesFromStart.first { episode in
+      decision(on: episode.id, for: nil).isPlayable
+        && WatchDecision.isNoStricter(self[episode.id]?.restrictions ?? Restrictions(), than: series.restrictions)
+    }
+    return [id] + (episode.map { [$0.id] } ?? [])
+  }
+
+  /// The ID under which reports record a viewing: the episode's if it has a licensor of its own, else the title's.
+  public func creditedID(of titleID: String, episodeID: String?) -> String {
+    guard let episodeID, series(of: episodeID) == titleID, self[episodeID]?.card?.title.hasLicensor == true else {
+      return titleID
+    }
+    return episodeID
+  }
+
+  public func episodesWithLicensors(of id: String) -> [String] {
+    guard let slot = self[id], slot.hasEpisodes, let card = slot.card else { return [] }
+    return card.title.episodes.lazy.map(\.id).filter { self[$0]?.card?.title.hasLicensor == true }
   }
 
   // MARK: Filling
@@ -121,8 +167,10 @@ public final class Shelf {
     titlesEpoch += 1
     slots[number].card = title.map(TitleCard.init)
     slots[number].hasEpisodes = title?.episodes.isEmpty == false
-    slots[number].maturity = title?.ratings.isEmpty == false ? nil : Maturity(rating: title?.rating)
-    if slots[number].maturity == nil { hasTerms = true }
+    slots[number].restrictions = Restrictions(title, rights: slots[number].rights)
+    if title?.ratings.isEmpty == false { hasTerms = true }
+    if slots[number].isEpisode || title?.isSeries == true { termsEpoch += 1 }
+    nextWindowEdge = min(nextWindowEdge, slots[number].restrictions.nextChange(after: clock.wallMilliseconds))
     for name in old?.title.people ?? [] {
       let rest = titles(with: name).filter { $0 != number }
       roles[name.lowercased()] = rest.isEmpty ? nil : rest
@@ -156,7 +204,8 @@ public final class Shelf {
       slots[number].rights != rights || slots[number].isEncoded != isEncoded
         || slots[number].durationMilliseconds != durationMilliseconds
     else { return }
-    (slots[number].rights, slots[number].isEncoded) = (rights, isEncoded)
+    slots[number].restrictions.rights = rights
+    slots[number].isEncoded = isEncoded
     slots[number].durationMilliseconds = durationMilliseconds
     termsEpoch += 1
     guard let rights else { return }
@@ -164,11 +213,11 @@ public final class Shelf {
     nextWindowEdge = min(nextWindowEdge, rights.nextChange(after: clock.wallMilliseconds))
   }
 
-  /// Notices windows that have opened or shut.
+  /// Notices windows and schedules that have taken effect.
   public func keepTime() {
     let now = clock.wallMilliseconds
     guard now >= nextWindowEdge else { return }
     termsEpoch += 1
-    nextWindowEdge = slots.lazy.compactMap { $0.rights?.nextChange(after: now) }.min() ?? .max
+    nextWindowEdge = slots.lazy.map { $0.restrictions.nextChange(after: now) }.min() ?? .max
   }
 }

@@ -1,4 +1,4 @@
-// A film or a series.
+// A film, a series, or an episode's own entry.
 
 import Base
 import HTTP
@@ -65,6 +65,17 @@ public struct Title: Hashable, Sendable {
   public var state = PublicationState.live
   /// Since 1970; nil: at once.
   public var liveFromMilliseconds: Int64?
+  /// For a scheduled episode: whether viewers see its name and date before then.
+  public var isAnnounced = false
+  /// An episode's state. Its `state` is then never live, so that it cannot pass for a film without its series'
+  /// restrictions: not after it has left the series, and not on a node that has yet to learn of the series.
+  public var episodeState: PublicationState?
+  /// The series that lists it, or that did so last. Earlier releases and plain CQL do not set it.
+  public var seriesID: String?
+  /// When it was added as live, or last ceased to be a draft; since 1970.
+  public var publishedAtMilliseconds: Int64?
+  /// Set while its deletion can be undone; since 1970.
+  public var deletedAtMilliseconds: Int64?
   /// By language (BCP 47).
   public var translations: [String: Translation] = [:]
   /// By territory (ISO 3166).
@@ -86,20 +97,24 @@ public struct Title: Hashable, Sendable {
   /// Its address: the editors', or the one at which nodes have a poster for every title.
   public var poster: String { artwork["poster"] ?? "/api/v1/titles/\(id.percentEncoded)/poster" }
 
-  public func isLive(atMilliseconds now: Int64) -> Bool { state == .live && (liveFromMilliseconds ?? .min) <= now }
+  public func isLive(atMilliseconds now: Int64) -> Bool {
+    state == .live && (liveFromMilliseconds ?? .min) <= now && deletedAtMilliseconds == nil
+  }
 
-  /// Whether somebody may be playing it: what is withdrawn may be seen to its end.
-  public func hasBeenLive(atMilliseconds now: Int64) -> Bool { state == .withdrawn || isLive(atMilliseconds: now) }
+  /// Whether a viewer may still be playing it: a title that is withdrawn or deleted may be watched to its end.
+  public func hasBeenLive(atMilliseconds now: Int64) -> Bool {
+    state == .withdrawn || (state == .live && (liveFromMilliseconds ?? .min) <= now)
+  }
 
-  /// Whether its rating admits the viewer in each country in which he may be.
-  public func suits(_ viewer: Viewer) -> Bool {
-    guard !viewer.countries.isEmpty else { return Maturity(rating: rating) <= viewer.maturity }
-    return viewer.countries.allSatisfy { country in
-      guard let own = ratings[country], !own.allSatisfy(\.isWhitespace) else {
-        return Maturity(rating: rating) <= viewer.maturity
-      }
-      return Maturity(rating: own, country: country) <= viewer.maturity
-    }
+  /// Since 1970; nil if it is not known.
+  public var releaseMilliseconds: Int64? { liveFromMilliseconds ?? publishedAtMilliseconds }
+
+  /// With the state that it has in a series.
+  public var asEpisode: Title {
+    var episode = self
+    episode.state = episodeState ?? state
+    episode.episodeState = nil
+    return episode
   }
 
   /// In a language that it has, else as it is.
@@ -108,16 +123,14 @@ public struct Title: Hashable, Sendable {
     return Translation(title: found?.title ?? title, synopsis: found?.synopsis ?? synopsis)
   }
 
-  /// Season 0 has the specials, with which nobody begins.
+  /// In the order in which a new viewer meets them: the specials of season 0 come last.
+  var episodesFromStart: some Sequence<Episode> {
+    [episodes.drop(while: \.isSpecial), episodes.prefix(while: \.isSpecial)].joined()
+  }
+
   public var firstEpisode: Episode? { episodes.first { $0.season > 0 } ?? episodes.first }
 
   public func episode(_ id: String?) -> Episode? { episodes.first { $0.id == id } }
-
-  /// The next special after a special, the next regular episode after a regular one; nil after the last.
-  func episode(after episode: Episode) -> Episode? {
-    let next = episodes.drop { $0.id != episode.id }.dropFirst().first
-    return next.flatMap { $0.isSpecial == episode.isSpecial ? $0 : nil }
-  }
 
   /// An episode's own, and of the other kinds the whole title's.
   public func markers(of episodeID: String?) -> [Marker] {
@@ -130,4 +143,6 @@ public struct Title: Hashable, Sendable {
 /// knows who answers.
 public protocol TitleSource: AnyObject {
   func title(holding id: String) async throws -> Title?
+  /// The entry with exactly this ID. An episode has one only once editors have given it settings of its own.
+  func entry(_ id: String) async throws -> Title?
 }

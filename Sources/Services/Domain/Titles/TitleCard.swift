@@ -70,11 +70,13 @@ public final class TitleCard: Sendable {
 
 extension Shelf {
   /// Writes the JSON member `videos`: the cards of titles that are listed, each with more members of its own.
-  public func write(videos: [(number: Int, more: [JSON.Member])], in language: String?, to writer: inout ByteWriter) {
+  public func write(
+    videos: [(number: Int, more: [JSON.Member])], for viewer: Viewer, in language: String?, to writer: inout ByteWriter
+  ) {
     writer.append(#""videos":["# as StaticString)
     for (index, (number, more)) in videos.enumerated() {
       if index > 0 { writer.uint8(UInt8(ascii: ",")) }
-      slots[number].card?.write(to: &writer, in: language, isAvailable: isAvailable(number), more: more)
+      slots[number].card?.write(to: &writer, in: language, isAvailable: isAvailable(number, to: viewer), more: more)
     }
     writer.uint8(UInt8(ascii: "]"))
   }

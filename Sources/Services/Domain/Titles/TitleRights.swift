@@ -84,6 +84,18 @@ public struct TitleRights: Equatable, Sendable {
     return places.lazy.compactMap { refusal(in: $0 == Viewer.anywhere ? nil : $0, viewer.plan, nowMilliseconds) }.first
   }
 
+  /// Nil if a window is open, and no blackout covers all of it.
+  func refusalOfEverybody(nowMilliseconds now: Int64) -> LicenceRefusal? {
+    if takeDown != nil { return .takenDown }
+    let admitting = windows.filter { !$0.isBlackout }
+    let open = admitting.isEmpty ? [RightsWindow(id: .blank)] : admitting.filter { $0.holds(now, now) }
+    guard !open.isEmpty else {
+      return admitting.compactMap(\.startsAt).filter { $0 > now }.min().map(LicenceRefusal.notYet) ?? .ended
+    }
+    let dark = windows.filter { $0.isBlackout && $0.holds(now, now) }
+    return open.allSatisfy { window in dark.contains { $0.includes(window) } } ? .blackedOut(until: nil) : nil
+  }
+
   /// The windows that end between two times and that no other window continues for all their countries and plans.
   public func windows(endingIn period: Range<Int64>) -> [RightsWindow] {
     let admitting = windows.filter { !$0.isBlackout }
@@ -114,12 +126,16 @@ public struct TitleRights: Equatable, Sendable {
     guard !admitting.isEmpty else { return nil }
     let here = admitting.filter { $0.covers(country: country) ?? false }
     guard !here.isEmpty else { return .notHere(country: country) }
-    let open = here.filter { $0.holds(first, last) }
-    guard !open.isEmpty else {
+    // One window may take over from another between the two moments.
+    func isOpen(_ windows: [RightsWindow]) -> Bool {
+      let moments = [first] + windows.compactMap(\.endsAt).filter((first...last).contains)
+      return moments.allSatisfy { moment in windows.contains { $0.holds(moment, moment) } }
+    }
+    guard isOpen(here) else {
       return here.compactMap(\.startsAt).filter { $0 > first }.min().map(LicenceRefusal.notYet) ?? .ended
     }
-    guard open.contains(where: { $0.covers(plan) }) else {
-      return .notInPlan(Plan.names.filter { name in open.contains { $0.plans.contains(name) } })
+    guard isOpen(here.filter { $0.covers(plan) }) else {
+      return .notInPlan(Plan.allCases.filter { other in isOpen(here.filter { $0.covers(other) }) }.map(\.rawValue))
     }
     return nil
   }

@@ -79,6 +79,10 @@ public enum TitleTable {
       "UPDATE marquee.videos SET duration_ms = ? WHERE video_id = ?", [.bigint(durationMilliseconds), .text(id)])
   }
 
+  public static func delete(_ id: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.videos WHERE video_id = ?", [.text(id)])
+  }
+
   // MARK: Episodes
 
   public static func episodes(of id: String, limit: Int) -> TableRead<[Title.Episode]> {
@@ -105,6 +109,12 @@ public enum TitleTable {
         .text(id), .int(episode.season), .int(episode.number), .text(episode.id), .text(episode.title),
         .text(episode.synopsis), .int(episode.durationMilliseconds),
       ])
+  }
+
+  public static func delete(_ episode: Title.Episode, of id: String) -> SimpleStatement {
+    SimpleStatement(
+      "DELETE FROM marquee.episodes WHERE series_id = ? AND season_number = ? AND episode_number = ?",
+      [.text(id), .int(episode.season), .int(episode.number)])
   }
 
   public static func deleteEpisodes(of id: String) -> SimpleStatement {

@@ -6,7 +6,7 @@ import Web
 /// Who wants to see a title, as far as that decides whether he may. Many people are the same viewer.
 public struct Viewer: Hashable, Sendable {
   /// In place of a country, for a viewer whose address is unreadable.
-  static let anywhere = "*"
+  public static let anywhere = "*"
 
   var plan: Plan
   /// All in which he may be, in order; none where nobody knows.

@@ -20,6 +20,8 @@ public struct Profile: AuthorizedProfile, Equatable {
   public let id: UUID
   /// As the store has it; nil where it was never set.
   public let maturityLevel: String?
+  /// Nil unless it has a PIN.
+  public internal(set) var lockID: UUID?
   /// BCP 47. This and the next four are read unless the route's lookup is `alone`.
   public internal(set) var language: String?
   /// Good for what is offered; what is granted goes by a serial read.
@@ -32,6 +34,12 @@ public struct Profile: AuthorizedProfile, Equatable {
   public internal(set) var isCustomer = true
   /// See `ProfileEpochs`; read where the lookup is `withEpoch`.
   public internal(set) var epoch: Int64 = 0
+}
+
+extension UUID {
+  /// What a session has in place of this lock's ID once the profile has locked again. It admits only players' reports,
+  /// so that a film goes on. Locks' IDs are of version 4, and this is the same ID with version 15.
+  public var asRestingLock: UUID { UUID(high: high | 0xF000, low: low) }
 }
 
 extension WebRequest {
@@ -88,12 +96,16 @@ public final class ProfileReader: ProfileAuthorizer {
     guard let row = try preferences.decode(found[0]) else {
       throw Problem(404, "no-profile", "This account has no such profile")
     }
-    if let lockID = try lock.decode(found[1]), lockID != account.lockID {
+    let lockID = try lock.decode(found[1])
+    if let lockID, lockID != account.lockID,
+      lookup != .remembered || lockID.asRestingLock != account.lockID
+    {
       throw Problem(
         403, "pin", "The profile is locked",
         "Send its PIN to POST /api/v1/profiles/\(id)/unlock and use the access token that is returned.")
     }
     var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.maturityLevel)
+    profile.lockID = lockID
     guard let terms else { return profile }
     let user = try terms.decode(found[2])
     profile.language = try row.language

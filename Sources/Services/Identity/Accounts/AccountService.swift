@@ -30,11 +30,13 @@ public final class AccountService: Service {
     grace: OutageGrace, world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
     isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?,
     logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
-    featureLevel: @escaping () -> FeatureLevel
+    featureLevel: @escaping () -> FeatureLevel, profileSettings: ProfileSettings = ProfileSettings()
   ) {
     let clock = world.clock
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
-    let sessions = Sessions(store: store, tokens: bearerTokens.map(SessionTokens.init), grace: grace, clock: clock)
+    let rest = ProfileRest(settings: profileSettings, streams: streams, clock: clock, featureLevel: featureLevel)
+    let sessions = Sessions(
+      store: store, tokens: bearerTokens.map(SessionTokens.init), grace: grace, rest: rest, clock: clock)
     let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(
@@ -90,13 +92,13 @@ public final class AccountService: Service {
     ].flatMap(\.self)
   }
 
-  public static var settings: [any SettingsGroup.Type] { [EmailSettings.self] }
+  public static var settings: [any SettingsGroup.Type] { [ProfileSettings.self, EmailSettings.self] }
 
   public static var tables: [ServiceTable] {
     let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables
     let email = [EmailQueue.table, EmailThrottle.table, AccountDetails.table, EmailChangeTable.table]
     let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
-    let streaming = StreamLeases.tables + AccountWatchers.tables
+    let streaming = StreamLeases.tables + [Downloads.table] + AccountWatchers.tables
     return available + email + signingIn + AccountStore.tables + SignOutList.tables + streaming
   }
 

@@ -106,10 +106,12 @@ struct PersonalData {
     }
     try await store.change(userID) { record in
       if record.password == nil, record.signIns.isEmpty, record.profiles.isEmpty { return ((), []) }
+      var withoutDownloads = record
+      withoutDownloads.downloads = []
       let rows =
-        record.signIns.flatMap { AccountStore.remove($0, record, of: userID) }
+        record.signIns.flatMap { AccountStore.remove($0, withoutDownloads, of: userID) }
         + record.streams.filter { $0.sessionID == nil }.map { AccountStore.remove($0, of: userID) }
-        + record.downloads.filter { $0.sessionID == nil }.map { AccountStore.remove($0, of: userID) }
+        + record.downloads.map { AccountStore.remove($0, of: userID) }
         + record.profiles.map { AccountStore.remove(profile: $0, of: userID) }
         + record.returnedUntil.keys.map { AccountStore.remove(returned: $0, of: userID) }
       return ((), [AccountStore.removePassword(of: userID)] + rows)

@@ -85,7 +85,7 @@ struct ProfileLocks {
       },
       Route(
         .post, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "unlockProfile",
-        summary: "Unlocks a profile on this device, until the device unlocks another one.",
+        summary: "Unlocks a profile on this device, until it unlocks another one or plays nothing for a while.",
         body: .request(UnlockRequest.self),
         answers: [
           (200, "An access token that unlocks the profile. Refreshed tokens also unlock it."),
@@ -97,11 +97,18 @@ struct ProfileLocks {
       Route(
         .delete, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "closeProfile",
         summary: "Locks the profile that is unlocked on this device, for example before a child uses the device.",
+        query: [
+          RouteField("keep_playing", .boolean, isRequired: false, "Whether a running film may still send its reports.")
+        ],
         answers: [
           (200, "An access token that unlocks no profile. Earlier tokens expire within minutes."), noQuorum,
         ],
         result: .response(AccessToken.self)
-      ) { WebResponse(try await sessions.setUnlocked(nil, on: $0.account)) },
+      ) { request in
+        let keepsPlaying = try request.query.optional("keep_playing")?.boolean() == true
+        let lockID = keepsPlaying ? try request.account.lockID.map(sessions.rest.resting) : nil
+        return WebResponse(try await sessions.setUnlocked(lockID, on: request.account))
+      },
     ]
   }
 }

@@ -16,6 +16,7 @@ struct Sessions {
   let store: AccountStore
   let tokens: SessionTokens?
   let grace: OutageGrace
+  let rest: ProfileRest
   let clock: any Clock
 
   /// - Parameters:
@@ -85,7 +86,8 @@ struct Sessions {
       signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
     } orElse: {
       // No new turn can be stored, so the device keeps its turn, or gets the one whose response it lost.
-      guard let signIn = try await store.lastKnown(shown.userID).signIns.first(where: { $0.id == shown.sessionID }),
+      let record = try await store.lastKnown(shown.userID)
+      guard let signIn = record.signIns.first(where: { $0.id == shown.sessionID }),
         signIn.turn <= shown.turn || isRetry(shown, of: signIn)
       else { return nil }
       let now = clock.wallSeconds
@@ -93,8 +95,9 @@ struct Sessions {
       next.turn = max(shown.turn, signIn.turn)
       next.outage = min(shown.outage?.lowerBound ?? now, now)...now
       let refresh = tokens.refresh(next, nowSeconds: now)
+      let lockID = await rest.applied(to: signIn, in: record).lockID
       let limited = tokens.access(
-        shown.userID, signIn.id, lockID: signIn.lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
+        shown.userID, signIn.id, lockID: lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
       let access = SessionAccess(userID: shown.userID, sessionID: signIn.id, access: AccessToken(token: limited))
       return SignedIn(session: access, refreshToken: refresh)
     }
@@ -114,6 +117,7 @@ struct Sessions {
     let now = clock.wallMilliseconds
     let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
       guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
+      signIn = await rest.applied(to: signIn, in: record)
       if isRetry(shown, of: signIn) { return (signIn, []) }
       // The request may have waited at a paused node while its device went on elsewhere.
       let isAbandoned = RequestContext.current?.hasClientLeft == true
@@ -134,8 +138,9 @@ struct Sessions {
     if let sessionID = account.sessionID {
       try await store.change(account.userID) { record in
         guard var signIn = record.signIns.first(where: { $0.id == sessionID }) else { throw AccountFailure.signedOut }
-        if signIn.lockID == lockID { return ((), []) }
+        if signIn.lockID == lockID, lockID == nil { return ((), []) }
         signIn.lockID = lockID
+        signIn.activeMilliseconds = clock.wallMilliseconds
         return ((), [AccountStore.put(signIn, of: account.userID)])
       }
     }

@@ -52,6 +52,7 @@ final class Assembler {
     if let encryption = publisher.encryption { title.keySignals = encryption.signals }
     let uploaded = try await publishUploadedSubtitles()
     title.subtitles = try await uploaded + publishEmbeddedSubtitles(except: Set(uploaded.map(\.track)))
+    remarks += try await findingsOnNewCut(title, uploaded: uploaded.map(\.track))
     var publication = publication(title)
     let manifests = try await writer.writeManifests(of: title)
     let (report, documents) = try await publishReport(thumbnails.layout, sheets: images.sheets)
@@ -101,6 +102,18 @@ final class Assembler {
     remarks += aligned.remarks(about: track)
     let file = try await writer.write(aligned.webVTT, PublishedFile.subtitlesType)
     return PublishedSubtitles(name: file.name, track: track)
+  }
+
+  private func findingsOnNewCut(_ title: PublishedTitle, uploaded: [SubtitleTrack]) async throws -> [Remark] {
+    let id = job.videoID
+    let old = try await attempt.retrying { try await context.session.read(EncodeTable.read(.languages, of: id)) }
+    guard let old, let length = try old.durationMilliseconds,
+      let cut = NewCut(oldMilliseconds: length, newMilliseconds: title.durationMicroseconds / 1000)
+    else { return [] }
+    let languages = try old.subtitleTracks.compactMap { $0["language"]?.string }
+    let seriesID = context.shelf.series(of: id)
+    let markers = context.shelf[seriesID ?? id]?.card?.title.markers(of: seriesID == nil ? nil : id)
+    return cut.findings(subtitles: uploaded.filter { languages.contains($0.language) }, markers: markers ?? [])
   }
 
   // MARK: Images

@@ -5,6 +5,7 @@ import KeyServer
 import Media
 import MediaStore
 import Sessions
+import Titles
 import Web
 import World
 
@@ -26,13 +27,15 @@ final class EncodingContext {
   let keyServer: KeyServer?
   let takeStill: EncodingService.TakeStill
   let logger: Logger
+  let shelf: Shelf
+  let session: AvailableSession
 
   /// This node, as messages name it.
   var localName: String { directory.liveAddress(ofNode: localHostID) ?? localHostID }
 
   init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
-    sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
+    sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger, shelf: Shelf,
     takeStill: @escaping EncodingService.TakeStill
   ) {
     self.world = world
@@ -42,6 +45,8 @@ final class EncodingContext {
     self.keyServer = keyServer
     self.takeStill = takeStill
     self.logger = logger
+    self.shelf = shelf
+    self.session = AvailableSession(session: session, clock: world.clock)
     tools = options.tools
     paths = options.paths
     sourceFolders = SourceFolders(options.sourceFolders, on: sharedFiles, diskRoot: world.disk.root)

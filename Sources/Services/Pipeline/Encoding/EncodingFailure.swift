@@ -2,6 +2,7 @@
 
 import Media
 import Sessions
+import Titles
 import Web
 
 public enum EncodingFailure: Error, Equatable, Sendable {
@@ -15,6 +16,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case level(String)
   /// A dub's title has no encode.
   case notPublished
+  /// The title was deleted, and would take the new encode with it.
+  case deleted
   /// There is no such job.
   case noJob
   /// The job has come to this end.
@@ -47,6 +50,7 @@ extension EncodingFailure: ProblemConvertible {
         503, "no-encoder", "No node can encode",
         "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
     case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
+    case .deleted: Shelf.deleted
     case .notPublished:
       Problem(404, "no-title", "No such title", "Encode the title before adding a dub to it.", pointer: "/video_id")
     case .noJob: Problem(404, "no-job", "No such job")

@@ -42,13 +42,13 @@ public final class EncodingService: Service {
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
-    takeStill: @escaping TakeStill
+    shelf: Shelf, takeStill: @escaping TakeStill
   ) {
     self.options = options
     context = EncodingContext(
       session: session, world: world, directory: directory, localHostID: localHostID, files: files,
       sharedFiles: sharedFiles, options: options,
-      keyServer: keyServer, logger: logger, takeStill: takeStill)
+      keyServer: keyServer, logger: logger, shelf: shelf, takeStill: takeStill)
     let store = context.store
     uploads = UploadSweeper(context)
     scheduler = JobScheduler(context, uploads: uploads)
@@ -102,6 +102,13 @@ public final class EncodingService: Service {
       }
       do { try await world.spawner.sleep(pause) } catch { return }
     }
+  }
+
+  /// `Upkeep` then removes the files.
+  public func removeEncode(of videoID: String) async throws {
+    _ = try await context.session.execute([
+      EncodeTable.delete(videoID), SubtitleFiles.deleteAll(of: videoID), TrackChanges.deleteDubs(of: videoID),
+    ])
   }
 
   public var jobs: [BackgroundJob] {

@@ -32,6 +32,7 @@ final class JobManager {
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, sourceBytes: Int64 = 0,
     recipe: Recipe? = nil, priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
+    if context.shelf.isDeleted(videoID) { throw .deleted }
     let holder = source == nil ? await context.copies.holder(ofUpload: uploadID) : (context.localHostID, sourceBytes)
     guard let (uploadNode, sizeBytes) = holder else { throw .noUpload }
     if source == nil, context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) {

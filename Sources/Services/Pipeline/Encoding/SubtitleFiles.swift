@@ -99,6 +99,10 @@ final class SubtitleFiles {
     return response
   }
 
+  static func deleteAll(of id: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.subtitles WHERE video_id = ?", [.text(id)])
+  }
+
   private static func unreadable(_ reason: String) -> Problem {
     Problem(
       422, "not-subtitles", "The subtitles cannot be read", reason.prefix(1).uppercased() + reason.dropFirst() + ".")

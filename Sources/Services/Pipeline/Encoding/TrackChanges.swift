@@ -109,6 +109,10 @@ final class TrackChanges {
     try await write("UPDATE marquee.track_changes SET problem = ?", [.text(problem)], to: change)
   }
 
+  static func deleteDubs(of videoID: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.dubs WHERE video_id = ?", [.text(videoID)])
+  }
+
   private func write(_ text: String, _ values: [CQLValue], to change: TrackChange) async throws(QueryFailure) {
     let key: [CQLValue] = [.text(change.videoID), .text(change.track.type), .text(change.track.name)]
     _ = try await session.execute(

@@ -178,7 +178,7 @@ final class DeliveryPlanner {
   /// An episode is taken down with its series.
   private func isAllowed(_ videoID: String) -> Bool {
     [videoID, shelf.series(of: videoID)].compactMap { $0.flatMap { shelf[$0] } }.allSatisfy {
-      $0.rights?.takeDown == nil && $0.card?.title.state != .withdrawn
+      $0.rights?.takeDown == nil && $0.card?.title.state != .withdrawn && !shelf.isDeleted($0.id)
     }
   }
 

@@ -88,10 +88,3 @@ struct RegionPlanner {
     return RegionHistory()
   }
 }
-
-extension RequestContext {
-  /// A history, plays or titles that one replica lacks would be lost for good.
-  static func requireQuorum() throws(Problem) {
-    if hasLackedQuorum { throw .busy("Too few replicas are up to plan for the edges.") }
-  }
-}

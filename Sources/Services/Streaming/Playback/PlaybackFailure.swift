@@ -1,4 +1,6 @@
-// The playback service's failures, few and typed; PlaybackRoutes.swift says what they are to a client.
+// The playback service's failures besides a `WatchRefusal`, and what a client is told.
+
+import Web
 
 /// Why there is nothing to play, or a position was not kept.
 enum PlaybackFailure: Error, Equatable, Sendable {
@@ -8,16 +10,41 @@ enum PlaybackFailure: Error, Equatable, Sendable {
   case oldReport
   /// The position is where the title has ended.
   case beyondEnd(durationMilliseconds: Int64)
-  /// Nothing is published under this id.
-  case noTitle
   /// The series is there, and has no such episode.
   case noEpisode
-  /// The profile's maturity level does not admit the title.
-  case notForProfile
   /// The device has none of these, for which the title is encrypted.
   case noCommonDRM([String])
   /// The device has ruled out every rendition.
   case noPlayableVideo
   /// The title is published, and no node that holds it is up.
   case noLiveHolder
+}
+
+extension PlaybackFailure: ProblemConvertible {
+  var problem: Problem {
+    switch self {
+    case .oldSession:
+      .badRequest("Expected the ID of a playback session from the last 30 days.", pointer: "/playback_session_id")
+    case .oldReport: .badRequest("The report is more than 30 days old.", pointer: "/reported_at_ms")
+    case .beyondEnd(let duration):
+      .badRequest("The title ends at \(duration) ms.", pointer: "/position_ms")
+    case .noEpisode:
+      Problem(
+        404, "no-episode", "No such episode", "episode_id must be an episode of the series.",
+        pointer: "/episode_id")
+    case .noCommonDRM(let systems):
+      Problem(
+        403, "drm", "The device has no supported DRM system",
+        "The title needs one of: \(systems.joined(separator: ", ")).",
+        pointer: "/device/drm_capabilities")
+    case .noPlayableVideo:
+      Problem(
+        403, "device", "The device cannot play this title",
+        "No rendition fits the codecs, levels and HDR formats that the device has stated.", pointer: "/device")
+    case .noLiveHolder:
+      Problem(
+        503, "no-holder", "The title is temporarily unavailable", "All nodes that store its media are down.",
+        retryAfterSeconds: 5)
+    }
+  }
 }

@@ -1,9 +1,7 @@
-// Starting to play (PlaybackService+Manifest.swift), and remembering where one stopped
-// (PlaybackService+Positions.swift).
+// Assembles the parts that start streams and downloads, and that remember where viewers stopped.
 //
 // All but the plan, the licence and the count of streams is available data (Cluster/docs/design.md, "Strong and
-// available data"): it answers as long as one replica does (see `AvailableSession`). It writes bookmarks,
-// viewing_history and playback_decisions and no other table.
+// available data"): it answers as long as one replica does (see `AvailableSession`).
 
 import Base
 import Media
@@ -14,114 +12,62 @@ import Viewers
 import Web
 import World
 
-/// The playback service. Loop-bound.
-public final class PlaybackService {
-  let session: AvailableSession
-  let world: World
-  private let directory: any MediaDirectory
-  private let localHostID: String
-  let addresses: MediaAddresses
-  let streams: any StreamSlots
-  let downloads: any DownloadSlots
-  let shelf: Shelf
-  let titles: any TitleSource
-  let plays: any PlayCounter
-  let events: any PlayerEventSink
-  let recorder: (any PlaybackRecorder)?
-  let seller: (any PlanSeller)?
-  let edgeDirectory: (any EdgeDirectory)?
-  /// Nil unless streams may begin without a quorum.
-  let outageStarts: OutageStartService?
-  let epochs: ProfileEpochs
-  private let hasBucket: Bool
-  /// The titles that positions were reported in lately, by what the reports call them.
-  var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
-  /// By their text.
-  var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
-  var sittings = Sittings()
-  /// By job ID, an encode that QC has held.
-  let heldEncode: (UUID) async throws -> (any PublishedEncode)?
-  let featureLevel: () -> FeatureLevel
-  let batcher: HeartbeatBatcher
-
-  /// - Parameters:
-  ///   - localHostID: this node's host id in text.
-  ///   - hasBucket: whether a bucket has all files, so that this node can fetch what no living holder has.
-  ///   - plays: is told when a profile's reports begin.
-  public init(
-    session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
-    addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
-    downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
-    edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?,
-    featureLevel: @escaping () -> FeatureLevel, recorder: (any PlaybackRecorder)? = nil,
-    outageStarts: OutageStartService? = nil
-  ) {
-    self.outageStarts = outageStarts?.isEnabled == true ? outageStarts : nil
-    self.recorder = recorder
-    edgeDirectory = edges
-    self.session = session
-    self.world = world
-    self.directory = directory
-    self.localHostID = localHostID
-    self.addresses = addresses
-    self.hasBucket = hasBucket
-    self.shelf = shelf
-    self.titles = titles
-    self.streams = streams
-    self.downloads = downloads
-    self.plays = plays
-    self.events = events
-    self.seller = seller
-    self.heldEncode = heldEncode
-    self.featureLevel = featureLevel
-    epochs = ProfileEpochs(session: session, entropy: world.entropy)
-    batcher = HeartbeatBatcher(clock: world.clock, timers: world.timers)
-  }
-
+/// Loop-bound.
+public final class PlaybackService: Service {
   public static var settings: [any SettingsGroup.Type] { [PlaybackSettings.self] }
-  public static var tables: [ServiceTable] { ViewingTable.tables + [decisionsTable] }
+  public static var tables: [ServiceTable] { ViewingTable.tables + [EpisodePositions.table, DecisionLog.table] }
+
+  public let routes: [Route]
+  let starts: StreamStarts
+  let positions: Positions
+  let encodes: EditorsEncodes
+  private let decisions: DecisionLog
+  private let history: ViewingHistory
+
+  /// - Parameter plays: is told when a profile's reports begin.
+  public init(
+    session: AvailableSession, world: World, origins: MediaOrigins, signer: MediaSigner, shelf: Shelf,
+    titles: any TitleSource, streams: any StreamSlots, downloads: any DownloadSlots, plays: any PlayCounter,
+    events: any PlayerEventSink, seller: (any PlanSeller)?, edges: (any EdgeDirectory)?,
+    heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
+    recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil
+  ) {
+    let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner, featureLevel: featureLevel)
+    let grants = PlaybackGrants(
+      session: session, shelf: shelf, titles: titles, positions: episodes, seller: seller, world: world)
+    let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
+    decisions = DecisionLog(session: session, clock: world.clock)
+    starts = StreamStarts(
+      grants: grants, writer: writer, decisions: decisions, streams: streams,
+      outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
+      session: session, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
+    positions = Positions(
+      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, recorder: recorder, world: world
+    )
+    encodes = EditorsEncodes(session: session, signer: signer, origins: origins, heldEncode: heldEncode)
+    history = ViewingHistory(session: session, shelf: shelf, positions: positions, world: world)
+    let heartbeats = Heartbeats(streams: streams, positions: positions, events: events, world: world)
+    let preview = PreviewRoute(session: session, shelf: shelf, signer: signer, origins: origins)
+    let downloading = DownloadRoutes(
+      grants: grants, writer: writer, decisions: decisions, downloads: downloads, clock: world.clock,
+      featureLevel: featureLevel)
+    let marks = WatchedMarks(session: session, shelf: shelf, positions: positions, featureLevel: featureLevel)
+    let groups: [[Route]] = [
+      [starts.route], encodes.routes, heartbeats.routes, [decisions.route, preview.route], downloading.routes,
+      history.routes, marks.routes,
+    ]
+    routes = Array(groups.joined())
+  }
 
   public var jobs: [BackgroundJob] {
-    [BackgroundJob("close_sittings", every: .seconds(1)) { _ in try await self.endSilentSittings() }]
+    [BackgroundJob("close_sittings", every: .seconds(1)) { _ in try await self.positions.endSilentSittings() }]
   }
 
-  /// This node where it holds the title, else another live holder: drawn by lot, so that none gets all.
-  func liveOrigin(_ holders: [String], _ reached: Arrival) throws(PlaybackFailure) -> String {
-    if holders.contains(localHostID) { return reached.origin }
-    let live = origins(of: holders, reached)
-    if live.isEmpty, hasBucket { return reached.origin }
-    guard !live.isEmpty else { throw .noLiveHolder }
-    return live[Int(world.entropy.below(UInt64(live.count)))]
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    try await history.data(about: person, before: milliseconds)
+      + [JSON.Member("playback_decisions", decisions.decisions(about: person.userID).apiJSON)]
   }
 
-  /// Those of other nodes that are up.
-  func origins(of holders: [String], _ reached: Arrival) -> [String] {
-    holders.sorted().filter { $0 != localHostID }.compactMap(directory.liveAddress).map(reached.origin)
-  }
-
-  /// The published variants that the plan includes and the device plays, the best first; without those whose twin is
-  /// among them.
-  static func videoTracks(_ items: [JSON], _ plan: PlanLimits, _ device: DeviceCapabilities) -> [Manifest.VideoTrack] {
-    var isReplaced = false
-    let tracks = items.compactMap { item -> Manifest.VideoTrack? in
-      let isBehindTwin = isReplaced
-      isReplaced = false
-      guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
-        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin, device.plays(variant: item)
-      else { return nil }
-      isReplaced = item["in_place_of"] != nil
-      return Manifest.VideoTrack(
-        bitrate: Int(bitrate), resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
-    }
-    return tracks.sorted { $0.bitrate > $1.bitrate }
-  }
-
-  static func tracks(_ items: [JSON]) -> [ListedTrack] {
-    items.compactMap { item in
-      guard item["language"]?.string != nil, item["format"]?.string != nil else { return nil }
-      var track = ListedTrack(response: item)
-      if track.isDefault == false { track.isDefault = nil }
-      return track
-    }
-  }
+  public func forget(account userID: UUID) async throws { try await decisions.forget(account: userID) }
+  public func forget(profile profileID: UUID) async throws { try await history.forget(profile: profileID) }
 }

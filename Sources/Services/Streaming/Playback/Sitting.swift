@@ -55,7 +55,7 @@ struct Sitting {
     return !next.isCompleted && step >= .zero && step <= maxSilence * 2
   }
 
-  private var position: Bookmark {
+  var position: Bookmark {
     Bookmark(
       episodeID: report.episodeID, positionMilliseconds: report.positionMilliseconds, isCompleted: report.isCompleted)
   }

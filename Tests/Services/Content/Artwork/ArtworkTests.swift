@@ -11,6 +11,7 @@ import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import Web
 import World
 
@@ -28,6 +29,7 @@ import World
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("artwork"))
     service = ArtworkService(
       session: AvailableSession(session: session, clock: loop.clock),
+      shelf: Shelf(clock: loop.clock),
       converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work")
     ) { id in
       if id == "draft" { throw Problem.notFound() }

@@ -240,6 +240,24 @@ import World
     #expect(try bed.site.loop.run { try await bed.service.title(holding: "x") }?.state == .draft)
   }
 
+  @Test(arguments: [
+    ("e", "genres", #"["War"]"#), ("e", "trailer_id", #""x""#), ("e", "is_announced", "true"),
+    ("film", "is_announced", #"true,"live_from_ms":4000000000000"#),
+  ])
+  func aSettingThatWouldBeIgnoredIsRefused(id: String, field: String, value: String) throws {
+    let episode = #"{"season_number":1,"episode_number":1,"episode_id":"e","title":"E"}"#
+    _ = try bed.put("a", #"{"title":"A","type":"series","episodes":[\#(episode)]}"#)
+    #expect(try bed.put(id, #"{"title":"E","\#(field)":\#(value)}"#).json?["pointer"]?.string == "/\(field)")
+  }
+
+  @Test func anImportedEpisodeIsNoFilmWithoutItsSeries() throws {
+    _ = try bed.importTitles(#"{"video_id":"e","title":"E","state":"live","episode_of":"a"}"#)
+    #expect(try bed.get("/titles/e").status == 404)
+    let episode = #"{"season_number":1,"episode_number":1,"episode_id":"e","title":"E"}"#
+    _ = try bed.put("a", #"{"title":"A","type":"series","episodes":[\#(episode)]}"#)
+    #expect(try bed.get("/titles/e").json?["video_id"] == "a")
+  }
+
   @Test func anImportThatNamesNoStatePublishesNothing() throws {
     _ = try bed.put("a", #"{"title":"A","state":"withdrawn"}"#)
     _ = try bed.importTitles(#"{"video_id":"a","title":"B"}"#)

@@ -29,7 +29,10 @@ import World
       #expect(bed.error(statement) == "", "\(statement)")
     }
     let runner = EngineRunner(engine: bed.engine)
-    service = LicensingService(session: Session(runner: runner, principal: .service("licensing")), world: loop.world) {
+    service = LicensingService(
+      session: Session(runner: runner, principal: .service("licensing")), shelf: Shelf(clock: loop.clock),
+      world: loop.world
+    ) {
       nil
     }
     site = Site(RouteTable(service.routes), loop: loop, store: runner)

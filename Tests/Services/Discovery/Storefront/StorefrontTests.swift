@@ -35,7 +35,9 @@ private final class Location {
     let home = HomeService(session: company.session, shelf: company.shelf, world: company.loop.world, brand: brand) {
       nil
     }
-    let trailers = Trailers(session: company.session, shelf: company.shelf, addresses: addresses, clock: clock)
+    let trailers = Trailers(
+      session: company.session, shelf: company.shelf, signer: MediaSigner(addresses, world: company.loop.world),
+      clock: clock)
     let sources = StorefrontSources(titles: company, showcase: home, seller: nil, trailers: trailers) { _ in true }
     service = StorefrontService(sources, session: company.session, shelf: company.shelf, brand: brand, clock: clock) {
       _ in []

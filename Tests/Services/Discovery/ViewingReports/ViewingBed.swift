@@ -89,9 +89,14 @@ final class ViewingBed {
   func cql(_ text: String) { #expect(bed.error(text) == "") }
 
   func put(_ id: String, _ members: String) throws {
-    let answer = try send(.put, "/api/v1/catalog/\(id)", "{\(members)}", token: site.token(scopes: ["content"]))
+    let answer = try edit(.put, id, members)
     try #require(answer.status < 300, "\(answer.text)")
+  }
+
+  func edit(_ method: HTTPMethod, _ path: String, _ members: String = "") throws -> SiteAnswer {
+    let answer = try send(method, "/api/v1/catalog/\(path)", "{\(members)}", token: site.token(scopes: ["content"]))
     for host in hosts { try run("follow_catalog", on: host) }
+    return answer
   }
 
   private func node() throws -> TestHost {
@@ -145,7 +150,9 @@ final class ViewingBed {
     turn = (turn + 1) % hosts.count
     let dispatcher = hosts[turn].apiDispatcher
     let head = try Site.head(
-      "\(method.rawValue) \(path) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 1")
+      "\(method.rawValue) \(path) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n"
+        + "Content-Length: \(json == "{}" ? 0 : 1)"
+    )
     guard case .serve(let admitted) = dispatcher.decide(head) else { throw NeverEnded() }
     var response: WebResponse?
     dispatcher.serve(

@@ -9,6 +9,7 @@ import Web
     var title = Title(id: "film", title: "Film")
     title.rating = "R"
     title.ratings = ["GB": rating]
-    #expect(title.suits(Viewer(plan: .basic, countries: ["GB"], maturity: .teen)) == suitsTeens)
+    let teen = Viewer(plan: .basic, countries: ["GB"], maturity: .teen)
+    #expect(WatchDecision(Restrictions(title), for: teen, at: 0).isPlayable == suitsTeens)
   }
 }

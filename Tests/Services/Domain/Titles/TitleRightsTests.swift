@@ -42,6 +42,13 @@ private func window(
     #expect(refusal([window(["GB"], plans: ["premium"]), window(["IE"], plans: ["basic"])]) == .notInPlan(["premium"]))
   }
 
+  @Test(arguments: [-skew, -1, 0, skew])
+  func oneWindowTakesOverFromAnotherWithoutAGap(offset: Int64) {
+    #expect(refusal([window(until: day), window(from: day)], at: day + offset) == nil)
+    #expect(refusal([window(until: day), window(from: day + 1)], at: day + offset) != nil)
+    #expect(refusal([window(until: day), window(plans: ["premium"], from: day)], at: day + offset) != nil)
+  }
+
   /// Whoever says that he is elsewhere gains nothing by it.
   @Test func eachCountryHasToAdmit() {
     #expect(refusal([window(["GB"])], in: ["FR", "GB"]) == .notHere(country: "FR"))

@@ -50,6 +50,8 @@ final class AccountBed {
   let others = OtherServices()
   let outage: OutageRunner
   let streams: Streams
+  let shelf: Shelf
+  let takeDowns: TakeDowns
   let downloads: Downloads
   let service: AccountService
   private let clock: TestClock
@@ -73,13 +75,15 @@ final class AccountBed {
     strong = StrongSession(session: session)
     available = AvailableSession(session: session, clock: loop.clock)
     let secrets = SecretRing(Site.secret)
+    shelf = Shelf(clock: clock)
+    takeDowns = TakeDowns(session: strong, shelf: shelf, clock: clock) { false }
     streams = Streams(
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
       watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
-      takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
+      takeDowns: takeDowns,
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
       outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil, clock: clock)
-    downloads = Downloads(store: store, clock: loop.clock)
+    downloads = Downloads(store: store, session: available, takeDowns: takeDowns, shelf: shelf, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
     passwords = Passwords(store: store, world: loop.world, configuration: cheap)
@@ -159,10 +163,11 @@ final class AccountBed {
     return try site.ask(method, path, token: answer.json?["access_token"]?.string ?? "", json: json)
   }
 
-  func play(_ video: String, on answer: SiteAnswer, limit: Int = 1) throws -> UUID {
+  func play(_ video: String, on answer: SiteAnswer, limit: Int = 1, lockID: UUID? = nil) throws -> UUID {
     func id(_ name: String) throws -> UUID { try #require(answer.json?[name]?.string.flatMap(UUID.init)) }
-    let stream = PlayingStream(
+    var stream = PlayingStream(
       id: site.loop.world.timeUUIDs.next(), sessionID: try id("session_id"), device: "web", videoID: video)
+    stream.lockID = lockID
     let userID = try id("user_id")
     try site.loop.run { try await self.streams.begin(stream, of: userID, limit: limit) }
     return stream.id

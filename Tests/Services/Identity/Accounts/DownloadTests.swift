@@ -2,10 +2,12 @@
 
 import AccountRecords
 import Base
+import Media
 import Sessions
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import World
 
 @testable import Accounts
@@ -53,6 +55,38 @@ import World
     bed.pass(.seconds(86_401))
     _ = try keep("e", on: television)
     #expect(bed.bed.rows("SELECT id FROM marquee_strong.accounts").count == 1 + 1 + 2)
+  }
+
+  @Test func signingOutMakesNoMoreOfThemEither() throws {
+    for video in ["a", "b"] {
+      let phone = try bed.signIn()
+      _ = try keep(video, on: phone, limit: 1)
+      #expect(try bed.ask(.delete, "/api/v1/sessions", as: phone).status == 204)
+    }
+    #expect(throws: DownloadRefusal.self) { try keep("c", on: bed.signIn(), limit: 1) }
+  }
+
+  @Test(arguments: ["take-down", "sign-out", "removal", "deletion", "day"])
+  func itsURLsEndWithIt(cause: String) throws {
+    let id = try keep("a", on: television).id
+    let checks = StreamChecks(streams: bed.streams, downloads: bed.downloads, clock: bed.site.loop.clock)
+    func secondsLeft() throws -> Int64 {
+      try bed.site.loop.run { try await checks.check(StreamCheck(streamID: id)).endsAt } - checks.nowSeconds
+    }
+    #expect(try secondsLeft() == 600)
+    switch cause {
+    case "take-down": _ = bed.bed.rows("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = 'a'")
+    case "sign-out": _ = try bed.ask(.delete, "/api/v1/sessions", as: television)
+    case "removal": _ = try bed.ask(.delete, "/api/v1/downloads/\(id)", as: television)
+    case "deletion":
+      var title = Title(id: "a", title: "A")
+      title.deletedAtMilliseconds = 1
+      bed.shelf.set(title, as: "a")
+      bed.shelf.isWhole = true
+      bed.pass(.seconds(11))
+    default: bed.pass(.seconds(86_400))
+    }
+    #expect(try secondsLeft() <= 0)
   }
 
   @Test func thePlanHasSoMany() throws {
@@ -123,7 +157,12 @@ import World
   /// Two nodes, which know nothing of each other's requests.
   @Test func ofManyWhoRaceNoMoreThanThePlanHasAreLetIn() throws {
     let world = bed.site.loop.world
-    let nodes = [bed.downloads, Downloads(store: bed.anotherStore(), clock: world.clock)]
+    let nodes = [
+      bed.downloads,
+      Downloads(
+        store: bed.anotherStore(), session: bed.available, takeDowns: bed.takeDowns, shelf: bed.shelf,
+        clock: world.clock),
+    ]
     let userID = userID
     let answers = try (0..<20).map { number in
       let (node, wish) = (nodes[number % 2], try download("title \(number)", on: television))

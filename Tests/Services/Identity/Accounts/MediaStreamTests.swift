@@ -25,7 +25,7 @@ import Web
     phone = try bed.signIn()
     userID = television.json?["user_id"]?.string.flatMap(UUID.init) ?? .blank
     sessionID = television.json?["session_id"]?.string.flatMap(UUID.init)
-    checks = StreamChecks(streams: bed.streams, clock: bed.site.loop.clock)
+    checks = StreamChecks(streams: bed.streams, downloads: bed.downloads, clock: bed.site.loop.clock)
   }
 
   /// For 200 seconds.

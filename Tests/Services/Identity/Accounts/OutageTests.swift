@@ -41,7 +41,7 @@ final class OutageRunner: StatementRunner {
     television = try bed.signUp()
     phone = try bed.signIn()
     stream = try bed.play("film", on: television)
-    checks = StreamChecks(streams: bed.streams, clock: bed.site.loop.clock)
+    checks = StreamChecks(streams: bed.streams, downloads: bed.downloads, clock: bed.site.loop.clock)
   }
 
   private func id(_ name: String) throws -> UUID { try #require(television.json?[name]?.string.flatMap(UUID.init)) }

@@ -9,6 +9,7 @@ import ServicesSchema
 import Sessions
 import TestStore
 import TestWorld
+import Titles
 import Web
 import World
 
@@ -207,7 +208,8 @@ final class Bed {
     service = EncodingService(
       session: session, world: world, directory: members, localHostID: host,
       files: FileStore(world: world, directory: "media", others: others),
-      sharedFiles: shared, options: options, keyServer: nil, logger: .silent, takeStill: { _, _ in })
+      sharedFiles: shared, options: options, keyServer: nil, logger: .silent, shelf: Shelf(clock: world.clock),
+      takeStill: { _, _ in })
     jobRunner = JobRunner(world: world, session: AvailableSession(session: session, clock: world.clock)) { _ in true }
   }
 

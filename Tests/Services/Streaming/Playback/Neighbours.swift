@@ -36,6 +36,7 @@ final class OneTitle: TitleSource {
 
   init(_ title: Title?) { self.title = title }
   func title(holding id: String) -> Title? { title }
+  func entry(_ id: String) -> Title? { nil }
 }
 
 extension MediaAddresses {
@@ -54,8 +55,10 @@ extension PlaybackService {
     downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest
   ) {
     self.init(
-      session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,
-      hasBucket: false, shelf: shelf ?? Shelf(clock: loop.clock), titles: titles, streams: streams,
+      session: session, world: loop.world,
+      origins: MediaOrigins(directory: directory, localHostID: host, hasBucket: false, entropy: loop.world.entropy),
+      signer: MediaSigner(addresses, world: loop.world), shelf: shelf ?? Shelf(clock: loop.clock), titles: titles,
+      streams: streams,
       downloads: downloads,
       plays: plays, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil }, featureLevel: { level })
   }

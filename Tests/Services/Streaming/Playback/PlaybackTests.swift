@@ -71,7 +71,7 @@ private struct Setup {
     let profile = Profile(userID: user, id: profileID, maturityLevel: level)
     let account = Account(userID: user, sessionID: nil)
     return try loop.run {
-      try await self.service.manifest(
+      try await self.service.starts.manifest(
         request, self.loop.world.timeUUIDs.next(),
         for: PlaybackClient(profile: profile, reached: Arrival(address: "localhost:8080"), address: "10.0.0.9"),
         of: account, keepAlive: keepAlive)
@@ -79,16 +79,16 @@ private struct Setup {
   }
 
   /// What the service says against the title; nil where it can be played.
-  func refusal(level: String?) throws -> PlaybackFailure? {
+  func refusal(level: String?) throws -> WatchRefusal? {
     do {
       _ = try manifest(level: level)
       return nil
-    } catch let failure as PlaybackFailure { return failure }
+    } catch let failure as WatchRefusal { return failure }
   }
 
   func store(_ report: PositionReport) throws {
     let profile = Profile(userID: user, id: profileID, maturityLevel: nil)
-    _ = try loop.run { try await self.service.store(report, for: profile, from: "10.0.0.9") }
+    _ = try loop.run { try await self.service.positions.store(report, for: profile, from: "10.0.0.9") }
   }
 }
 
@@ -211,7 +211,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
 
   @Test func nothingIsThere() throws {
     let setup = try Setup(filled: false)
-    #expect(throws: PlaybackFailure.noTitle) { try setup.manifest() }
+    #expect(throws: WatchRefusal.noVideo) { try setup.manifest() }
     setup.store.failures["*"] = [.localQuorum: .invalid("keyspace marquee does not exist")]
     #expect(throws: QueryFailure.self) { try setup.manifest() }
   }
@@ -229,7 +229,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       ])
     let service = setup.service
     let json = try setup.loop.run {
-      try await service.encoding("v", reached: Arrival(address: "localhost:8080")).json
+      try await service.encodes.encoding("v", reached: Arrival(address: "localhost:8080")).json
     }
     #expect(
       json.text.unsigned
@@ -239,8 +239,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         + #""manifest_url":"http://10.0.0.1:8080/media/a1/v0.m3u8"}],"#
         + #""audio_tracks":[{"language":"en","format":"aac"}],"subtitle_tracks":[]}"#)
     setup.store.rows["encodes"] = nil
-    #expect(throws: PlaybackFailure.noTitle) {
-      try setup.loop.run { try await service.encoding("v", reached: Arrival(address: "")).json }
+    #expect(throws: WatchRefusal.noVideo) {
+      try setup.loop.run { try await service.encodes.encoding("v", reached: Arrival(address: "")).json }
     }
   }
 
@@ -248,7 +248,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup(filled: false)
     let service = setup.service
     func titles() throws -> String {
-      try setup.loop.run { try await service.encodedTitles(after: nil, reached: Arrival(address: "")).json }.text
+      try setup.loop.run { try await service.encodes.encodedTitles(after: nil, reached: Arrival(address: "")).json }
+        .text
     }
     #expect(try titles() == #"{"titles":[]}"#)
     try setup.store.set(
@@ -283,7 +284,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     ] as [(String?, String?, Bool)])
   func maturity(level: String?, rating: String?, admitted: Bool) throws {
     let setup = try Setup(rating: rating)
-    #expect(try setup.refusal(level: level) == (admitted ? nil : .notForProfile))
+    #expect(try setup.refusal(level: level) == (admitted ? nil : .maturity))
   }
 
   @Test(

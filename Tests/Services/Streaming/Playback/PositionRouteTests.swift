@@ -94,12 +94,35 @@ private final class NoOthers: MediaDirectory {
     #expect(second["manifests"]?["hls"]?.string?.hasSuffix("e2.m3u8") == true && second["next_episode"] == nil)
   }
 
+  @Test func anEarlierReleasesHistoryGivesEachEpisodeItsPosition() throws {
+    try company.cql(
+      "INSERT INTO marquee.viewing_history (profile_id, watched_at, video_id, episode_id, progress_ms, completed)"
+        + " VALUES (\(profile), \(now - 9000), 'series', 'e2', 35000, false)")
+    try report(20_000, of: "e1")
+    #expect(try resumePosition("e2") == 35_000 && resumePosition("series") == 20_000)
+    try company.cql("DELETE FROM marquee.viewing_history WHERE profile_id = \(profile)")
+    #expect(try resumePosition("e2") == 35_000)
+    let person = Person(userID: profile, profileIDs: [profile])
+    let data = JSON.object(try company.loop.run { try await service.data(about: person, before: .max) })
+    #expect(data.texts("episode_positions", "episode_id") == ["e1", "e2"])
+    try company.loop.run { try await service.forget(profile: profile) }
+    #expect(bed.rows("SELECT episode_id FROM marquee.episode_positions").isEmpty)
+  }
+
+  @Test func aLateReportKeepsThePositionOfItsOwnEpisode() throws {
+    try report(20_000, of: "e1")
+    #expect(try resumePosition("e2") == 0)
+    try report(30_000, of: "e2", #","reported_at_ms":\#(now - 60_000)"#)
+    #expect(try resumePosition("series") == 20_000 && resumePosition("e2") == 30_000)
+  }
+
   @Test func aSpecialLeadsBackIntoTheSeasons() throws {
     var series = try #require(company.shelf["series"]?.card?.title)
     series.episodes.insert(Title.Episode(season: 0, number: 1, id: "x", title: "Special"), at: 0)
     company.shelf.set(series, as: "series")
     try company.cql(
       "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES ('x', 'd', 'x.m3u8', {'here'})")
+    company.shelf.set(rights: nil, isEncoded: true, of: "x")
     try report(50_000, of: "e1", #","completed":true"#)
     #expect(try manifest("x").json?["next_episode"]?["episode_id"] == "e2")
     try report(9000, of: "x", #","completed":true"#)

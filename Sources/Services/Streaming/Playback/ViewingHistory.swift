@@ -1,10 +1,11 @@
-// What a profile has watched, as it looks through it and takes titles out.
+// What a profile has watched, to look through, to export and to delete.
 
 import Base
 import Sessions
 import Titles
 import Viewers
 import Web
+import World
 
 struct ListedViewing: APIListItem {
   static let listName = "viewings"
@@ -39,8 +40,58 @@ extension ListedViewing {
   }
 }
 
-extension PlaybackService {
+private struct ExportedHistory: APIObject {
+  static var blank: Self { Self() }
+  var profileID = UUID.blank
+  var watched: [ListedViewing] = []
+  var continuesBeforeMilliseconds: Int64?
+
+  mutating func list(_ field: inout APIFields) {
+    field("profile_id", &profileID)
+    field("watched", &watched)
+    field("continues_before_ms", &continuesBeforeMilliseconds)
+  }
+}
+
+/// Loop-bound.
+struct ViewingHistory {
   private static let pageViewings = 50
+  /// For each profile in one export.
+  private static let maxHistoryRows = 2000
+
+  let session: AvailableSession
+  let shelf: Shelf
+  let positions: Positions
+  let world: World
+
+  func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    let session = session.acting(for: .user(person.userID))
+    var bookmarks: [ListedViewing] = []
+    var histories: [ExportedHistory] = []
+    var episodes: [EpisodePosition] = []
+    for profileID in person.profileIDs {
+      episodes += try await positions.episodes.all(of: profileID)
+      let found = try await session.read([
+        ViewingTable.bookmarks(of: profileID),
+        ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows),
+      ])
+      bookmarks += try found[0].map { try ListedViewing($0, of: profileID) }
+      let watched = try found[1].map { try ListedViewing($0, of: profileID) }
+      let next = watched.count == Self.maxHistoryRows ? watched.last?.atMilliseconds : nil
+      histories.append(ExportedHistory(profileID: profileID, watched: watched, continuesBeforeMilliseconds: next))
+    }
+    return APIFields.members { field in
+      field("bookmarks", &bookmarks)
+      field("viewing_history", &histories)
+      field("episode_positions", &episodes)
+    }
+  }
+
+  func forget(profile profileID: UUID) async throws {
+    try await positions.episodes.forget(nil, of: profileID, timestamp: Person.endMicroseconds(world.clock))
+    let deletions = ViewingTable.deleteAll(of: profileID)
+    _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
+  }
 
   private func history(_ request: WebRequest) async throws -> APIPage<ListedViewing> {
     let profile = try request.profile
@@ -69,9 +120,9 @@ extension PlaybackService {
 
   /// As if it had never been watched.
   private func removeViewings(of videoID: String, _ profile: Profile) async throws {
-    let writtenAt = try await bookmark(of: videoID, profile)?.writtenAtMicroseconds
+    let writtenAt = try await positions.bookmark(of: videoID, profile)?.writtenAtMicroseconds
     let timestamp = max(session.nextTimestamp(), writtenAt ?? 0)
-    sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
+    positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
     try await session.scan(ViewingTable.history(of: profile.id), pageRows: 500, spawner: world.spawner) { rows in
       let deletions = try rows.filter { try $0.videoID == videoID }.map { row in
         ViewingTable.deleteViewing(of: videoID, profileID: profile.id, atMilliseconds: try row.atMilliseconds)
@@ -83,11 +134,12 @@ extension PlaybackService {
     if writtenAt != nil || shelf[videoID] != nil {
       let deletion = ViewingTable.deleteBookmark(of: videoID, profileID: profile.id)
       _ = try await session.execute([deletion], timestampMicroseconds: timestamp)
+      try await positions.episodes.forget(videoID, of: profile.id, timestamp: timestamp)
     }
-    try await epochs.advance(profile.id)
+    try await positions.epochs.advance(profile.id)
   }
 
-  var historyRoutes: [Route] {
+  var routes: [Route] {
     [
       Route(
         .get, "/api/v1/history", access: .profile, lookup: .withAccount, importance: .browsing, operation: "history",

@@ -43,8 +43,12 @@ public struct PlaybackDecision: APIListItem {
   }
 }
 
-extension PlaybackService {
+/// Loop-bound.
+struct DecisionLog {
   private static let maxShown = 50
+
+  let session: AvailableSession
+  let clock: any Clock
 
   /// Records whether `decide` allows or refuses.
   func recording<Answer>(
@@ -86,12 +90,12 @@ extension PlaybackService {
     }
   }
 
-  public func forget(account userID: UUID) async throws {
+  func forget(account userID: UUID) async throws {
     let deletion = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)])
-    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
+    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(clock))
   }
 
-  var decisionsRoute: Route {
+  var route: Route {
     Route(
       .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
       summary: "Lists an account's playback requests from the last 90 days, with the reason for each refusal.",
@@ -104,10 +108,8 @@ extension PlaybackService {
       return WebResponse(APIList(try await self.decisions(about: userID)))
     }
   }
-}
 
-extension PlaybackService {
-  static let decisionsTable = ServiceTable(
+  static let table = ServiceTable(
     "marquee.playback_decisions",
     "Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.",
     """

@@ -26,7 +26,8 @@ struct TitleLength {
   var until: Instant
 }
 
-extension PlaybackService {
+/// Loop-bound.
+final class Positions {
   /// Players round, and a manifest is a little longer than its pictures.
   static let maxBeyondEndMilliseconds: Int64 = 1000
   /// A session's id may be this much younger than now (clocks differ) or older (a pause of days).
@@ -34,6 +35,36 @@ extension PlaybackService {
   static let maxReportAgeMilliseconds: Int64 = 30 * 86_400_000
   /// Who comes back to a title after so long plays it once more.
   private static let newPlayMicroseconds: Int64 = 3_600_000_000
+
+  let recorder: (any PlaybackRecorder)?
+  let episodes: EpisodePositions
+  let epochs: ProfileEpochs
+  var sittings = Sittings()
+  private let session: AvailableSession
+  private let shelf: Shelf
+  private let titles: any TitleSource
+  private let plays: any PlayCounter
+  private let world: World
+  /// The titles that positions were reported in lately, by what the reports call them.
+  private var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
+
+  init(
+    session: AvailableSession, shelf: Shelf, titles: any TitleSource, episodes: EpisodePositions,
+    plays: any PlayCounter, recorder: (any PlaybackRecorder)?, world: World
+  ) {
+    self.session = session
+    self.shelf = shelf
+    self.titles = titles
+    self.episodes = episodes
+    self.plays = plays
+    self.recorder = recorder
+    self.world = world
+    epochs = ProfileEpochs(session: session, entropy: world.entropy)
+  }
+
+  func bookmark(of videoID: String, _ profile: Profile) async throws -> ViewingRow? {
+    try await session.acting(for: .user(profile.userID)).read(ViewingTable.bookmark(of: videoID, profileID: profile.id))
+  }
 
   /// Keeps where a profile is in a title.
   /// - Returns: where it will be resumed: at this position, or at that of a newer report.
@@ -54,7 +85,8 @@ extension PlaybackService {
       recorder?.note(
         PlaybackActivity(
           .position(milliseconds: position, isCompleted: isCompleted), playbackID: id, profile: profile,
-          videoID: length.title.videoID, address: address, atMilliseconds: reportedAt))
+          videoID: shelf.creditedID(of: length.title.videoID, episodeID: length.title.episodeID), address: address,
+          atMilliseconds: reportedAt))
     }
     if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
       if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
@@ -90,12 +122,29 @@ extension PlaybackService {
         Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
     }
     let isNewest = sitting.timestamp > writtenAt
+    let videoID = sitting.report.videoID
+    let last = try row?.bookmark
+    let isSameEpisode = last?.episodeID == sitting.report.episodeID
+    if isNewest, let last, last.episodeID != nil, !isSameEpisode || undoesFinish(last, sitting) {
+      try await episodes.keep(last, of: videoID, profileID: profile.id, timestamp: writtenAt)
+    }
+    if !isNewest { try await keepInEpisode(sitting) }
     try await write(sitting, isNewest: isNewest)
-    guard isNewest else { return try row?.bookmark.resumeMilliseconds ?? 0 }
+    guard isNewest else { return isSameEpisode ? last?.resumeMilliseconds ?? 0 : sitting.report.resumeMilliseconds }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting)
     if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
     return sitting.report.resumeMilliseconds
+  }
+
+  private func undoesFinish(_ last: Bookmark, _ sitting: Sitting) -> Bool {
+    let videoID = sitting.report.videoID
+    return episodes.isFinished(last, of: videoID) && !episodes.isFinished(sitting.position, of: videoID)
+  }
+
+  private func keepInEpisode(_ sitting: Sitting) async throws {
+    try await episodes.keep(
+      sitting.position, of: sitting.report.videoID, profileID: sitting.profileID, timestamp: sitting.timestamp)
   }
 
   private func write(_ sitting: Sitting, isNewest: Bool) async throws {
@@ -105,7 +154,11 @@ extension PlaybackService {
   }
 
   func endSilentSittings() async throws {
-    while let sitting = sittings.removeSilent(at: world.clock.now) { try await end(sitting) }
+    while let sitting = sittings.removeSilent(at: world.clock.now) {
+      try await end(sitting)
+      // Another device of the profile may be writing the bookmark through another node.
+      try await keepInEpisode(sitting)
+    }
   }
 
   /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.
@@ -149,7 +202,12 @@ extension PlaybackService {
     let encode = try await session.sharing(maxAge: .zero).read(
       EncodeTable.read(.length, of: episode?.id ?? named.videoID))
     let isKnown = title?.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
-    guard isKnown ?? (encode != nil) else { throw PlaybackFailure.noTitle }
+    guard isKnown ?? (encode != nil) else { throw WatchRefusal.unpublished }
+    if let episode, let own = try await titles.entry(episode.id)?.asEpisode,
+      !own.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
+    {
+      throw WatchRefusal.unpublished
+    }
     let told = episode == nil ? title?.durationMilliseconds : episode?.durationMilliseconds
     return TitleLength(
       title: PlayedTitle(videoID: title?.id ?? named.videoID, episodeID: episode?.id ?? named.episodeID),

@@ -5,25 +5,59 @@ import Media
 import Sessions
 import Titles
 import Web
-import World
 
-extension PlaybackService {
+/// Loop-bound.
+struct EditorsEncodes {
   /// Published titles a page.
   private static let pageTitles = 100
+
+  let session: AvailableSession
+  let signer: MediaSigner
+  let origins: MediaOrigins
+  /// By job ID, an encode that QC has held.
+  let heldEncode: (UUID) async throws -> (any PublishedEncode)?
+
+  var routes: [Route] {
+    [
+      Route(
+        .get, "/api/v1/videos", access: .content, importance: .browsing, operation: "videos",
+        summary: "Lists published titles, 100 per page.",
+        query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
+        answers: [(200, "The titles, each with its manifests."), (503, "Too few nodes are up.")],
+        result: .response(APIList<EncodedTitle>.self)
+      ) { request in
+        WebResponse(
+          try await self.encodedTitles(
+            after: request.query.optional("after")?.text(), reached: request.arrival))
+      },
+      Route(
+        .get, "/api/v1/videos/{video_id}/encoding", access: .content, operation: "encoding",
+        summary: "Returns a published title's encoding profile, renditions and tracks.",
+        answers: [
+          (200, "The encoding metadata."), (404, "No such title."), (503, "All nodes that store the title are down."),
+        ],
+        result: .response(TitleEncoding.self)
+      ) { request in
+        WebResponse(
+          try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
+      },
+      heldEncodingRoute,
+    ]
+  }
 
   /// A page of the published titles, in token order.
   /// - Parameter last: the video ID at which the previous page ended.
   func encodedTitles(after last: String?, reached: Arrival) async throws -> APIList<EncodedTitle> {
     let rows = try await session.read(EncodeTable.page(.listing, after: last, limit: Self.pageTitles))
     let names = try await session.read(rows.map { TitleTable.name(of: try $0.videoID) })
-    let preview = Preview(addresses, world)
+    let preview = Preview(pass: signer.passForEditors())
     return APIList(
       try zip(rows, names).map { row, name in
         var title = EncodedTitle.blank
         title.videoID = try row.videoID
         title.title = name ?? ""
         title.durationMilliseconds = try row.durationMilliseconds ?? 0
-        if let origin = try? liveOrigin(try row.holders, reached) {
+        if let origin = try? origins.best(try row.holders, reached) {
           title.manifests = try preview.manifests(of: row, at: origin)
         }
         return title
@@ -33,12 +67,12 @@ extension PlaybackService {
   /// With URLs on a live holder.
   func encoding(_ videoID: String, reached: Arrival) async throws -> TitleEncoding {
     guard let row = try await session.read(EncodeTable.read(.details, of: videoID)) else {
-      throw PlaybackFailure.noTitle
+      throw WatchRefusal.noVideo
     }
     return try encoding(of: EncodeDetails(row, videoID: videoID), reached: reached)
   }
 
-  var heldEncodingRoute: Route {
+  private var heldEncodingRoute: Route {
     Route(
       .get, "/api/v1/encodes/{job_id:uuid}/held", access: .content, operation: "heldEncoding",
       summary: "Returns the renditions and tracks of an encode that QC has held, so that an editor can watch it.",
@@ -57,8 +91,8 @@ extension PlaybackService {
   }
 
   private func encoding(of encode: EncodeDetails, reached: Arrival) throws -> TitleEncoding {
-    let origin = try liveOrigin(encode.holders, reached)
-    let preview = Preview(addresses, world)
+    let origin = try origins.best(encode.holders, reached)
+    let preview = Preview(pass: signer.passForEditors())
     var encoding = encode.shown
     encoding.manifests = ManifestURLs(
       dash: preview.address(encode.paths.dash, at: origin), hls: preview.address(encode.paths.hls, at: origin))
@@ -109,22 +143,9 @@ private struct EncodeDetails {
 
 /// Addresses for who makes titles, and looks at them without a stream.
 private struct Preview {
-  private static let lifetimeSeconds: Int64 = 12 * 3600
+  let pass: MediaSigner.Pass
 
-  private let addresses: MediaAddresses
-  private let playback: UUID
-  private let pass: String
-
-  init(_ addresses: MediaAddresses, _ world: World) {
-    self.addresses = addresses
-    playback = world.timeUUIDs.next()
-    pass = addresses.pass(
-      for: playback, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: Self.lifetimeSeconds)
-  }
-
-  func address(_ file: String, at origin: String) -> String {
-    origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
-  }
+  func address(_ file: String, at origin: String) -> String { origin + pass.path(of: file) }
 
   /// Nil for a title of an older release.
   func report(_ stored: JSON?, at origin: String) -> TitleEncoding.Report? {

@@ -1,10 +1,12 @@
-// Keeping a title on a device. It is decided as playing is, and answered with addresses that last long enough to fetch
-// all of it.
+// Keeping a title on a device, which is decided as playing is.
 
 import AccountRecords
 import Base
+import Slots
+import Titles
 import Viewers
 import Web
+import World
 
 private struct DownloadRenewal: APIObject {
   static var blank: Self { Self() }
@@ -29,23 +31,34 @@ private struct DownloadAnswer: APIObject {
   }
 }
 
-extension PlaybackService {
-  /// So long a device may take to fetch a title, seconds.
-  private static let fetchSeconds: Int64 = 86_400
-  /// The problems of titles that come back no more.
-  private static let endings = ["taken-down", "no-title"]
+/// Loop-bound.
+struct DownloadRoutes {
+  /// The problems that end a download at its renewal.
+  private static let endings = ["taken-down", "no-title", "ended"]
+
+  let grants: PlaybackGrants
+  let writer: ManifestWriter
+  let decisions: DecisionLog
+  let downloads: any DownloadSlots
+  let clock: any Clock
+  let featureLevel: () -> FeatureLevel
 
   private func download(_ wish: ManifestRequest, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
-    let profile = try request.profile
     let id = request.ids.time
-    let client = PlaybackClient(profile: profile, reached: request.arrival, address: request.host)
-    return try await recording(wish.videoID, id, for: profile) {
-      let grant = try await facts(wish, for: client).decide()
-      let manifest = try manifest(of: grant, wish, id, for: client, lasting: Self.fetchSeconds)
-      let download = Download(
+    let client = try PlaybackClient(request)
+    return try await decisions.recording(wish.videoID, id, for: client.profile) {
+      let grant = try await grants.grant(wish, to: client)
+      var download = Download(
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
-        videoID: grant.feature.playedID, profileID: profile.id)
+        videoID: grant.feature.playedID, profileID: client.profile.id)
+      let now = clock.wallMilliseconds
+      download.expiresMilliseconds = grant.permit.end(atLatest: now + Download.lifetimeMilliseconds)
+      // Older nodes cannot extend a download's URLs, so those must last by themselves.
+      let isChecked = featureLevel().allows(.checkedDownloads)
+      let seconds = min(Download.fetchMilliseconds, download.expiresMilliseconds - now) / 1000
+      let manifest = try writer.manifest(
+        of: grant, wish, id, for: client, lasting: isChecked ? .usual : .seconds(seconds), needsChecks: isChecked)
       let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.limits.maxDownloads)
       return DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds)
     }
@@ -63,7 +76,7 @@ extension PlaybackService {
     }
   }
 
-  var downloadRoutes: [Route] {
+  var routes: [Route] {
     let refusals = [
       (403, "Refused for the same reasons as playback."),
       (404, "No such title, or the account has no such download or profile."),
@@ -74,8 +87,8 @@ extension PlaybackService {
       Route(
         .post, "/api/v1/downloads", access: .profile, whenSignedOut: .signedOut, operation: "download",
         summary:
-          "Licenses a title to a device for 30 days of offline viewing. The media URLs are valid for one day."
-          + " If the device already has the title, its download is renewed.",
+          "Licenses a title to a device for offline viewing, for 30 days or until its licence window ends. The media"
+          + " URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
         body: .request(ManifestRequest.self),
         answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
         result: .response(DownloadAnswer.self)
@@ -85,7 +98,8 @@ extension PlaybackService {
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
-        summary: "Renews a download for 30 days from now. If the title was taken down, the download ends.",
+        summary:
+          "Renews a download for up to 30 days. If the title is gone or its licence has ended, so does the download.",
         body: .request(DownloadRenewal.self),
         answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
         result: .response(DownloadAnswer.self)

@@ -6,12 +6,14 @@
 import Base
 import Slots
 import Titles
+import Viewers
 import Web
 import World
 
 private struct Heartbeat: APIObject {
   /// Optional here, and left to `PositionReport` and `EventBatch`, so that a malformed part cannot fail the renewal.
-  private static let partFields = (PositionReport.fields + EventBatch.fields).filter {
+  private static let partFields = (PositionReport.fields + EventBatch.fields.filter { $0.name != "episode_id" }).filter
+  {
     !["profile_id", "playback_session_id", "video_id"].contains($0.name)
   }
 
@@ -45,8 +47,50 @@ private struct HeartbeatAnswer: APIObject {
   }
 }
 
-extension PlaybackService {
-  var heartbeatRoute: Route {
+/// Loop-bound.
+final class Heartbeats {
+  private let batcher: HeartbeatBatcher
+  private let streams: any StreamSlots
+  private let positions: Positions
+  private let events: any PlayerEventSink
+  private let spawner: Spawner
+
+  init(streams: any StreamSlots, positions: Positions, events: any PlayerEventSink, world: World) {
+    batcher = HeartbeatBatcher(clock: world.clock, timers: world.timers)
+    self.streams = streams
+    self.positions = positions
+    self.events = events
+    spawner = world.spawner
+  }
+
+  var routes: [Route] { [positionRoute, heartbeatRoute] }
+
+  private var positionRoute: Route {
+    Route(
+      .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
+      operation: "playbackPosition",
+      summary:
+        "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
+      body: .request(PositionReport.self),
+      answers: [
+        (200, "The resume position, from this report or a newer one."),
+        (400, "The request is malformed, or the position is past the end of the title."),
+        (404, "No such title or episode, or the account has no such profile."),
+        (503, "The schema is not loaded, or too few nodes are up."),
+      ],
+      result: .response(SavedPosition.self)
+    ) { request in
+      let report = try PositionReport(request: request.json)
+      let profile = try request.profile
+      await self.batcher.follow(profile.id)
+      let resumeMilliseconds = try await self.positions.store(report, for: profile, from: request.host)
+      if report.isCompleted, let id = report.sessionID { try? await self.positions.recorder?.save(id) }
+      let bookmarks = Manifest.Bookmarks(resumeMilliseconds: resumeMilliseconds)
+      return WebResponse(SavedPosition(videoID: report.videoID, profileID: profile.id, bookmarks: bookmarks))
+    }
+  }
+
+  private var heartbeatRoute: Route {
     Route(
       .put, "/api/v1/playback/heartbeat", access: .profile, lookup: .remembered, whenSignedOut: .signedOut,
       importance: .playback, operation: "playbackHeartbeat",
@@ -63,7 +107,7 @@ extension PlaybackService {
     try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
-    let saving = world.spawner.begin { await self.saveParts(of: request) }
+    let saving = spawner.begin { await self.saveParts(of: request) }
     let renewal: StreamRenewal
     do { renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) } catch {
       _ = await saving.result()
@@ -80,12 +124,25 @@ extension PlaybackService {
       do {
         var report = PositionReport(isHeartbeat: true)
         try report.read(request.json)
-        _ = try await store(report, for: request.profile, from: request.host)
+        _ = try await positions.store(report, for: request.profile, from: request.host)
       } catch { answer.positionProblem = Problem(error).json }
     }
     if request.json.optional("events") != nil {
       do { try await events.saveEvents(of: request) } catch { answer.eventsProblem = Problem(error).json }
     }
     return answer
+  }
+}
+
+private struct SavedPosition: APIObject {
+  static var blank: Self { Self() }
+  var videoID = ""
+  var profileID = UUID.blank
+  var bookmarks = Manifest.Bookmarks()
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID)
+    field("profile_id", &profileID)
+    field("bookmarks", &bookmarks)
   }
 }

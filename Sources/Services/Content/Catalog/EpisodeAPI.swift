@@ -1,0 +1,65 @@
+// The JSON with which editors list, add and release episodes.
+
+import Titles
+import Web
+
+public enum TitleStatus: String, CaseIterable, APIValue, Sendable {
+  case draft, scheduled, live, withdrawn, deleted
+
+  init(_ title: Title, nowMilliseconds: Int64) {
+    switch title.state {
+    case _ where title.deletedAtMilliseconds != nil: self = .deleted
+    case .draft: self = .draft
+    case .withdrawn: self = .withdrawn
+    case .live: self = title.isLive(atMilliseconds: nowMilliseconds) ? .live : .scheduled
+    }
+  }
+}
+
+public struct EpisodeRelease: APIListItem {
+  public static let listName = "episodes"
+  public static var blank: Self { Self() }
+
+  public var episode = Title.Episode.blank
+  public var state: PublicationState?
+  public var liveFromMilliseconds: Int64?
+  public var isAnnounced = false
+  public var status = TitleStatus.live
+  public var hasVideo = false
+  public var isTakenDown = false
+  public var rating: String?
+  public var licensor: String?
+
+  public mutating func list(_ field: inout APIFields) {
+    episode.list(&field)
+    field("state", &state, "If it is left out, a listed episode keeps its release, and a new one is a draft.")
+    field("live_from_ms", &liveFromMilliseconds, "The release date. Default: at once.") {
+      try $0.integer(in: 0...Title.maxMilliseconds)
+    }
+    field("is_announced", &isAnnounced, "Whether viewers see its name and date before then.", presence: .defaulted)
+    field("status", &status, presence: .responseOnly)
+    field("has_video", &hasVideo, presence: .responseOnly)
+    field("is_taken_down", &isTakenDown, presence: .responseOnly)
+    field("maturity_rating", &rating, "Its own, which applies besides the series'.", presence: .responseOnly)
+    field("licensor", &licensor, "Its own, in place of the series'.", presence: .responseOnly)
+  }
+
+  public func validate(_ request: RequestValue) throws(Problem) {
+    if liveFromMilliseconds != nil, state != .live {
+      throw request["live_from_ms"].refused("A release date needs the state live.")
+    }
+    if isAnnounced, liveFromMilliseconds == nil {
+      throw request["is_announced"].refused("An announcement needs a date in live_from_ms.")
+    }
+  }
+}
+
+struct EpisodeChanges: APIObject {
+  static var blank: Self { Self() }
+
+  var releases: [EpisodeRelease] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("episodes", &releases) { try $0.items(max: Title.maxEpisodes).map { try EpisodeRelease(request: $0) } }
+  }
+}

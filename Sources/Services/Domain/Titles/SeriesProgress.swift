@@ -1,0 +1,36 @@
+// One profile's position and watched mark in each episode of a series.
+
+public struct SeriesProgress: Sendable {
+  public struct Entry: Sendable {
+    /// 0 once the episode is finished.
+    public var resumeMilliseconds: Int64 = 0
+    /// It stays set while the episode is watched again.
+    public var isWatched = false
+    /// Microseconds since 1970.
+    var timestamp = Int64.min
+  }
+
+  /// The series' bookmark, which is in the episode that was played last.
+  public var bookmark: Bookmark?
+  var entries: [String: Entry] = [:]
+
+  public init() {}
+
+  public subscript(episodeID: String) -> Entry { entries[episodeID] ?? Entry() }
+
+  /// Nil if the profile has not begun the seasons.
+  public func latestRegular(in series: Title) -> Bookmark? {
+    let begun = series.episodes.lazy.filter { !$0.isSpecial && entries[$0.id] != nil }
+    guard let id = begun.max(by: { self[$0.id].timestamp < self[$1.id].timestamp })?.id else { return nil }
+    let position = self[id].resumeMilliseconds
+    return Bookmark(episodeID: id, positionMilliseconds: position, isCompleted: position == 0 && self[id].isWatched)
+  }
+
+  /// Ignores a viewing that is older than the episode's entry.
+  mutating func add(_ viewing: Bookmark, isFinished: Bool, timestamp: Int64) {
+    guard let id = viewing.episodeID, timestamp > self[id].timestamp else { return }
+    entries[id] = Entry(
+      resumeMilliseconds: isFinished ? 0 : viewing.positionMilliseconds, isWatched: isFinished || self[id].isWatched,
+      timestamp: timestamp)
+  }
+}

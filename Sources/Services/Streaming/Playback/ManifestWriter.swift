@@ -1,0 +1,104 @@
+// Turns a grant into the response for a player: the tracks that it can play, and signed URLs.
+
+import Base
+import Media
+import Sessions
+import Titles
+import Viewers
+import Web
+
+/// Loop-bound.
+final class ManifestWriter {
+  private static let maxCachedVariantsBytes = 8 << 10
+
+  private let signer: MediaSigner
+  private let origins: MediaOrigins
+  private let edgeDirectory: (any EdgeDirectory)?
+  /// By their text.
+  private var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
+
+  init(signer: MediaSigner, origins: MediaOrigins, edges: (any EdgeDirectory)?) {
+    self.signer = signer
+    self.origins = origins
+    edgeDirectory = edges
+  }
+
+  /// Most requests are for a few titles, and this is the longest JSON of their rows.
+  private func variants(of encode: EncodeRow) throws(QueryFailure) -> [JSON] {
+    guard let text = try encode.variantsText, text.utf8.count <= Self.maxCachedVariantsBytes else {
+      return try encode.variants
+    }
+    if let known = parsedVariants.get(text) { return known }
+    let variants = try encode.variants
+    parsedVariants.set(text, variants)
+    return variants
+  }
+
+  /// - Parameter needsChecks: whether the URLs work only at servers that can ask about them.
+  /// - Throws: where no live node has the files, or the device has no DRM system or no decoder for them.
+  func manifest(
+    of grant: PlaybackGrant, _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient,
+    lasting lifetime: MediaSigner.Lifetime = .usual, needsChecks: Bool = false
+  ) throws -> Manifest {
+    let isMetered = if case .metered = lifetime { true } else { false }
+    let encode = grant.encode
+    let reached = client.reached
+    var edges =
+      edgeDirectory?.edges(
+        for: client.address, isSecure: reached.isSecure, videoID: grant.feature.playedID, playback: sessionID) ?? []
+    if isMetered || needsChecks { edges.removeAll { edgeDirectory?.checksStreams($0) != true } }
+    let holders = try encode.holders
+    let origin = try origins.best(holders, reached)
+    let variants = try variants(of: encode)
+    let drm = try DRM(variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
+    let device = request.device.capabilities
+    let video = Self.videoTracks(variants, grant.plan.limits, device)
+    if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
+    let pass = signer.pass(for: sessionID, grant.permit, lasting: lifetime)
+    func url(_ file: String) -> String {
+      let isManifest = file == grant.dashPath || file == grant.hlsPath
+      let query = isManifest ? Pathway.query(naming: edges, and: device.queryItems) : ""
+      // The published manifests name all tracks; delivery cuts them to the plan and the device.
+      let path = pass.path(of: file, maxLines: grant.plan.limits.maxLines)
+      let isCached = reached.isBalanced && !isMetered && !file.hasSuffix(".\(PublishedFile.keyType)")
+      return (isCached ? reached.mediaOrigin : origin) + path + query
+    }
+    var manifest = Manifest(videoID: request.videoID, sessionID: sessionID)
+    manifest.urls = ManifestURLs(dash: url(grant.dashPath), hls: url(grant.hlsPath))
+    manifest.tracks = Manifest.Tracks(
+      video: video, audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
+      subtitles: Self.tracks(try encode.subtitleTracks))
+    manifest.trickPlay.url = try encode.trickPlayPath.map(url)
+    manifest.describe(grant.feature, chapters: try encode.chapters?.array ?? [])
+    manifest.drm = drm?.access(hls: grant.hlsPath, url: url)
+    manifest.otherOrigins = origins.others(of: holders, reached).filter { $0 != origin }
+    if !edges.isEmpty { manifest.edges = edges.map { Manifest.Edge(id: $0.id, origin: $0.origin) } }
+    return manifest
+  }
+
+  /// The published variants that the plan includes and the device plays, the best first; without those whose twin is
+  /// among them.
+  static func videoTracks(_ items: [JSON], _ plan: PlanLimits, _ device: DeviceCapabilities) -> [Manifest.VideoTrack] {
+    var isReplaced = false
+    let tracks = items.compactMap { item -> Manifest.VideoTrack? in
+      let isBehindTwin = isReplaced
+      isReplaced = false
+      guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
+        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin, device.plays(variant: item)
+      else { return nil }
+      isReplaced = item["in_place_of"] != nil
+      return Manifest.VideoTrack(
+        bitrate: Int(bitrate), resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
+    }
+    return tracks.sorted { $0.bitrate > $1.bitrate }
+  }
+
+  static func tracks(_ items: [JSON]) -> [ListedTrack] {
+    items.compactMap { item in
+      guard item["language"]?.string != nil, item["format"]?.string != nil else { return nil }
+      var track = ListedTrack(response: item)
+      if track.isDefault == false { track.isDefault = nil }
+      return track
+    }
+  }
+}

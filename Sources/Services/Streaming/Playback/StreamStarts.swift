@@ -1,0 +1,108 @@
+// A manifest request: decide, claim a stream slot, and record the outcome. A film takes six store round trips in
+// sequence: the profile, two for the decision, two for the slot, and the record.
+
+import AccountRecords
+import Base
+import Sessions
+import Slots
+import Titles
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+struct StreamStarts {
+  let grants: PlaybackGrants
+  let writer: ManifestWriter
+  let decisions: DecisionLog
+  let streams: any StreamSlots
+  /// Nil unless streams may begin without a quorum.
+  let outageStarts: OutageStartService?
+  let events: any PlayerEventSink
+  let recorder: (any PlaybackRecorder)?
+  let session: AvailableSession
+  let shelf: Shelf
+  let clock: any Clock
+  let featureLevel: () -> FeatureLevel
+
+  var route: Route {
+    Route(
+      .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
+      operation: "playbackManifest",
+      summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
+      body: .request(StreamRequest.self),
+      answers: [
+        (200, "The title can be played."), (400, "The request is malformed."),
+        (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
+        (404, "No such title, or the account has no such profile."),
+        (409, "All of the plan's streams are in use (the response lists them), or an upgrade is unfinished."),
+        (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
+      ],
+      result: .response(Manifest.self)
+    ) { request in
+      let client = try PlaybackClient(request)
+      let stream = try StreamRequest(request: request.json)
+      let id = self.events.playbackID(from: request.ids.time)
+      let manifest = try await self.manifest(
+        stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive)
+      return WebResponse(manifest)
+    }.grantingTitle(needsQuorum: outageStarts == nil)
+  }
+
+  /// - Parameter sessionID: the playback's, of version 1.
+  func manifest(
+    _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account,
+    keepAlive: KeepAlive = .heartbeat
+  ) async throws -> Manifest {
+    func stream(of grant: PlaybackGrant, budget: StreamBudget? = nil) -> PlayingStream {
+      var stream = PlayingStream(
+        id: sessionID, sessionID: account.sessionID, device: request.device.esn ?? request.device.type,
+        videoID: grant.feature.playedID)
+      stream.plan = grant.plan
+      stream.budget = budget
+      stream.lockID = client.profile.lockID
+      return stream
+    }
+    func beginAtQuorum() async throws -> Manifest {
+      let grant = try await grants.grant(request, to: client)
+      let lifetime = keepAlive == .media ? MediaSigner.Lifetime.metered(userID: account.userID) : .usual
+      var manifest = try writer.manifest(of: grant, request, sessionID, for: client, lasting: lifetime)
+      if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
+      try await streams.begin(
+        stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams)
+      if keepAlive == .media { record(grant, sessionID, for: client) }
+      return manifest
+    }
+    return try await decisions.recording(request.videoID, sessionID, for: client.profile) {
+      guard let outageStarts, keepAlive == .heartbeat else { return try await beginAtQuorum() }
+      return try await outageStarts.grace.run(beginAtQuorum) {
+        let grant = try await outageStarts.grace.readingLastKnown { try await grants.grant(request, to: client) }
+        let manifest = try writer.manifest(of: grant, request, sessionID, for: client)
+        let start = OutageStart(
+          userID: account.userID, stream: stream(of: grant), country: shelf.country(client.address))
+        return try await outageStarts.streams.begin(start, limit: grant.plan.limits.maxStreams) ? manifest : nil
+      }
+    }
+  }
+
+  /// A player without heartbeats may never be heard from again.
+  private func record(_ grant: PlaybackGrant, _ sessionID: UUID, for client: PlaybackClient) {
+    recorder?.note(
+      PlaybackActivity(
+        .granted(region: grant.viewer.region), playbackID: sessionID, profile: client.profile,
+        videoID: shelf.creditedID(of: grant.feature.title.id, episodeID: grant.feature.episode?.id),
+        address: client.address, atMilliseconds: clock.wallMilliseconds))
+  }
+
+  private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) async throws -> StreamBudget {
+    try FeatureGate.streamsWithoutHeartbeats.require(
+      for: "A stream without heartbeats", at: featureLevel(), pointer: "/keep_alive")
+    let length = try await session.sharing(maxAge: .zero).read(EncodeTable.read(.length, of: grant.feature.playedID))
+    let milliseconds = try length?.durationMilliseconds ?? 0
+    let videoBitrate = Int64(video.map(\.bitrate).max() ?? 0)
+    let audioBitrate = try grant.encode.audioTracks.compactMap { $0["bitrate"]?.integer }.max() ?? 0
+    return StreamBudget(
+      titleSeconds: milliseconds / 1000, kilobitsPerSecond: videoBitrate + audioBitrate,
+      nowSeconds: clock.wallSeconds)
+  }
+}
