@@ -85,7 +85,7 @@ private final class Shelf: DownloadSlots {
       json: #"{"profile_id":"\#(profile)"}"#)
   }
 
-  @Test func itsAddressesLastADay() throws {
+  @Test func itsURLsNeedACheckAfterOnePass() throws {
     let answer = try download()
     #expect(answer.status == 200 && answer.json?["expires_at_ms"]?.integer == 7)
     let (question, limit) = try #require(shelf.questions.first)
@@ -94,8 +94,8 @@ private final class Shelf: DownloadSlots {
     let url = try #require(answer.json?["manifests"]?["dash"]?.string)
     let path = String(url.dropFirst("http://node:8080/media/".count))
     let now = site.loop.clock.wallSeconds
-    #expect(try addresses.grant(path, nowSeconds: now + 86_399).maxLines == 1080)
-    #expect(throws: MediaAddresses.Refusal.expired) { try addresses.grant(path, nowSeconds: now + 86_400) }
+    #expect(try addresses.grant(path, nowSeconds: now + 599).maxLines == 1080)
+    #expect(throws: MediaAddresses.Refusal.expired) { try addresses.grant(path, nowSeconds: now + 600) }
     let next = try renew("\(question.id)")
     #expect(next.status == 200 && next.json?["download_id"] == answer.json?["download_id"])
     #expect(next.json?["playback_session_id"] != answer.json?["playback_session_id"])
