@@ -70,11 +70,17 @@ static const unsigned char desk_customer_import_js[] = {
 static const unsigned char desk_customers_js[] = {
 #embed "../../../UI/Site/desk/customers.js"
 };
+static const unsigned char desk_deletion_js[] = {
+#embed "../../../UI/Site/desk/deletion.js"
+};
 static const unsigned char desk_desk_css[] = {
 #embed "../../../UI/Site/desk/desk.css"
 };
 static const unsigned char desk_draft_js[] = {
 #embed "../../../UI/Site/desk/draft.js"
+};
+static const unsigned char desk_drop_js[] = {
+#embed "../../../UI/Site/desk/drop.js"
 };
 static const unsigned char desk_encode_js[] = {
 #embed "../../../UI/Site/desk/encode.js"
@@ -127,11 +133,23 @@ static const unsigned char desk_preview_js[] = {
 static const unsigned char desk_price_book_js[] = {
 #embed "../../../UI/Site/desk/price-book.js"
 };
+static const unsigned char desk_recipe_js[] = {
+#embed "../../../UI/Site/desk/recipe.js"
+};
+static const unsigned char desk_release_js[] = {
+#embed "../../../UI/Site/desk/release.js"
+};
 static const unsigned char desk_report_parts_js[] = {
 #embed "../../../UI/Site/desk/report-parts.js"
 };
 static const unsigned char desk_reports_js[] = {
 #embed "../../../UI/Site/desk/reports.js"
+};
+static const unsigned char desk_schedule_js[] = {
+#embed "../../../UI/Site/desk/schedule.js"
+};
+static const unsigned char desk_season_js[] = {
+#embed "../../../UI/Site/desk/season.js"
 };
 static const unsigned char desk_storefront_js[] = {
 #embed "../../../UI/Site/desk/storefront.js"
@@ -211,6 +229,9 @@ static const unsigned char frame_polyfills_js[] = {
 static const unsigned char frame_problems_js[] = {
 #embed "../../../UI/Site/frame/problems.js"
 };
+static const unsigned char frame_profile_lock_js[] = {
+#embed "../../../UI/Site/frame/profile-lock.js"
+};
 static const unsigned char frame_router_js[] = {
 #embed "../../../UI/Site/frame/router.js"
 };
@@ -285,6 +306,9 @@ static const unsigned char pages_downloads_js[] = {
 };
 static const unsigned char pages_email_change_js[] = {
 #embed "../../../UI/Site/pages/email-change.js"
+};
+static const unsigned char pages_episodes_js[] = {
+#embed "../../../UI/Site/pages/episodes.js"
 };
 static const unsigned char pages_home_js[] = {
 #embed "../../../UI/Site/pages/home.js"
@@ -428,8 +452,10 @@ static const csite_file files[] = {
   {"desk/collections.js", desk_collections_js, sizeof desk_collections_js},
   {"desk/customer-import.js", desk_customer_import_js, sizeof desk_customer_import_js},
   {"desk/customers.js", desk_customers_js, sizeof desk_customers_js},
+  {"desk/deletion.js", desk_deletion_js, sizeof desk_deletion_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
+  {"desk/drop.js", desk_drop_js, sizeof desk_drop_js},
   {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
   {"desk/fields.js", desk_fields_js, sizeof desk_fields_js},
   {"desk/identity.js", desk_identity_js, sizeof desk_identity_js},
@@ -447,8 +473,12 @@ static const csite_file files[] = {
   {"desk/plans.js", desk_plans_js, sizeof desk_plans_js},
   {"desk/preview.js", desk_preview_js, sizeof desk_preview_js},
   {"desk/price-book.js", desk_price_book_js, sizeof desk_price_book_js},
+  {"desk/recipe.js", desk_recipe_js, sizeof desk_recipe_js},
+  {"desk/release.js", desk_release_js, sizeof desk_release_js},
   {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
   {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
+  {"desk/schedule.js", desk_schedule_js, sizeof desk_schedule_js},
+  {"desk/season.js", desk_season_js, sizeof desk_season_js},
   {"desk/storefront.js", desk_storefront_js, sizeof desk_storefront_js},
   {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
   {"desk/support.js", desk_support_js, sizeof desk_support_js},
@@ -475,6 +505,7 @@ static const csite_file files[] = {
   {"frame/peek.js", frame_peek_js, sizeof frame_peek_js},
   {"frame/polyfills.js", frame_polyfills_js, sizeof frame_polyfills_js},
   {"frame/problems.js", frame_problems_js, sizeof frame_problems_js},
+  {"frame/profile-lock.js", frame_profile_lock_js, sizeof frame_profile_lock_js},
   {"frame/router.js", frame_router_js, sizeof frame_router_js},
   {"frame/session.js", frame_session_js, sizeof frame_session_js},
   {"frame/texts.js", frame_texts_js, sizeof frame_texts_js},
@@ -500,6 +531,7 @@ static const csite_file files[] = {
   {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
   {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
   {"pages/email-change.js", pages_email_change_js, sizeof pages_email_change_js},
+  {"pages/episodes.js", pages_episodes_js, sizeof pages_episodes_js},
   {"pages/home.js", pages_home_js, sizeof pages_home_js},
   {"pages/lists.js", pages_lists_js, sizeof pages_lists_js},
   {"pages/membership.js", pages_membership_js, sizeof pages_membership_js},

@@ -2,7 +2,8 @@
 // A title's metadata as form fields, which write into a draft.
 import {fill, h, iconButton} from "../frame/dom.js"
 import {hint} from "../staff/parts.js"
-import {button, items, path, section} from "./parts.js"
+import {button, items, section} from "./parts.js"
+import {episodeID} from "./release.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {import("./draft.js").Draft} Draft */
@@ -23,7 +24,7 @@ export const LABELS = {
   cast: "Cast", synopsis: "Synopsis", popularity: "Popularity", episodes: "Episodes", markers: "Markers",
   translations: "Translations", ratings: "Ratings by country", duration_ms: "Length", artwork: "Artwork URLs",
   live_from_ms: "Go live at", state: "State", video_id: "ID", directors: "Directors", trailer_id: "Trailer ID",
-  licensor: "Licensor", other_licensors: "Other licensors",
+  licensor: "Licensor", other_licensors: "Other licensors", is_announced: "Announcement",
 }
 
 /** What is not a number is sent as it is, for the node to refuse. @param {number} scale @returns {Kind} */
@@ -65,14 +66,19 @@ function control(kind, value, onChange, attributes) {
   return made
 }
 
-/** @param {Draft} draft @param {() => void} onTypeChange */
-export function details(draft, onTypeChange) {
+/** @param {Draft} draft @param {boolean} isEpisode @param {() => void} onTypeChange */
+export function details(draft, isEpisode, onTypeChange) {
   /** @param {string} name @param {Kind} kind */
   const field = (name, kind, note = "") => h("label.field", h("span", LABELS[name] + note),
     control(kind, draft.get(name), value => {
       draft.set(name, value)
       if (name === "type") onTypeChange()
     }, {name}))
+  if (isEpisode) {
+    return section("Details", field("title", TEXT), field("synopsis", PROSE), field("maturity_rating", TEXT),
+      hint("A profile must suit both this rating and the series’. The same goes for licences."), field("licensor", TEXT),
+      hint("It takes the place of the series’ licensor, for viewing from now on."))
+  }
   return section("Details", field("title", TEXT),
     h(".pair", field("type", oneOf([["movie", "Film"], ["series", "Series"]])), field("release_year", NUMBER)),
     h(".pair", field("maturity_rating", TEXT), field("popularity", NUMBER, ", 0 to 1000")),
@@ -88,10 +94,13 @@ export function details(draft, onTypeChange) {
 /**
  * A field that is a list of rows.
  * @param {Draft} draft @param {string} field @param {string} noun @param {Cell[]} cells
- * @param {{rows: Json[], value?: (rows: Json[]) => object, blank: (rows: Json[]) => Json, more?: Function}} list
+ * @param {{rows: Json[], value?: (rows: Json[]) => object, blank: (rows: Json[]) => Json,
+ *   follow?: (row: Json, before: Json, isSaved: boolean) => Json}} list `follow` gives the cells that an edit changes.
  */
-function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank, more}) {
+function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank, follow}) {
   const holder = h(".stack")
+  /** @type {Set<Json>} */
+  const added = new Set()
   function store() {
     const typed = value(rows)
     // Rows that are kept by their first cell would replace one another.
@@ -102,14 +111,17 @@ function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank
   draft.faults.delete(field)
   /** @param {Json} row @param {number} index */
   const line = (row, index) => h("tr", cells.map(({name, key, kind}) => h("td", control(kind, row[key], typed => {
+    const before = {...row}
     row[key] = typed
+    for (const [other, value] of Object.entries(follow?.(row, before, !added.has(row)) ?? {})) {
+      row[other] = value
+      holder.querySelector(`[name="${field}/${index}/${other}"]`).value = value
+    }
     store()
   }, {"aria-label": `${name} of ${noun} ${index + 1}`, name: `${field}/${index}/${key}`}))),
-  more && h("td", more(row, index)),
   h("td", iconButton("close", `Remove ${noun} ${index + 1}`, () => change(() => rows.splice(index, 1)))))
   function draw() {
-    const unseen = more ? ["Video", "Remove"] : ["Remove"]
-    const headings = [...cells.map(cell => cell.name), ...unseen.map(name => h("span.unseen", name))]
+    const headings = [...cells.map(cell => cell.name), h("span.unseen", "Remove")]
     fill(holder, rows.length > 0 && h(".scroller", h("table.rows-field",
       h("thead", h("tr", headings.map(name => h("th", {scope: "col"}, name)))), h("tbody", rows.map(line)))))
   }
@@ -120,7 +132,9 @@ function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank
     draw()
   }
   function add() {
-    change(() => rows.push(blank(rows)))
+    const row = blank(rows)
+    added.add(row)
+    change(() => rows.push(row))
     holder.querySelector("tbody tr:last-child :is(input, select)").focus()
   }
   draw()
@@ -135,15 +149,13 @@ export const episodes = draft => rowsField(draft, "episodes", "episode", [
 ], {
   rows: structuredClone(draft.get("episodes") ?? []),
   blank(rows) {
-    const season = rows.at(-1)?.season_number ?? 1
-    const number = (rows.at(-1)?.episode_number ?? 0) + 1
-    return {season_number: season, episode_number: number, episode_id: `${draft.id}-s${season}e${number}`}
+    const row = {season_number: rows.at(-1)?.season_number ?? 1, episode_number: (rows.at(-1)?.episode_number ?? 0) + 1}
+    return {...row, episode_id: episodeID(draft.id, row)}
   },
-  // Until the series lists it, an episode's encode would be a film without a rating.
-  more: (/** @type {Json} */ row, /** @type {number} */ index) =>
-    draft.saved.episodes?.some((/** @type {Json} */ saved) => saved.episode_id === row.episode_id)
-    && h("a.link", {href: path`/desk/upload?id=${row.episode_id}`, "aria-label": `Upload episode ${index + 1}`},
-      "Upload"),
+  // An ID follows its numbers until it is saved or typed over.
+  follow(row, before, isSaved) {
+    return isSaved || row.episode_id !== episodeID(draft.id, before) ? {} : {episode_id: episodeID(draft.id, row)}
+  },
 })
 
 /** @param {Draft} draft @param {() => number} position The preview's, in milliseconds. */

@@ -16,6 +16,10 @@ const TONES = {
   "needs review": "warn", held: "bad", active: "good", ending: "warn", past_due: "bad", failed: "bad",
 }
 
+export const ID_RULE = {
+  pattern: "[A-Za-z0-9_.\\-]{1,128}", title: "Up to 128 letters, digits, hyphens, underscores or dots.",
+}
+
 /** A route's path, with each value escaped. @param {TemplateStringsArray} parts @param {...unknown} values */
 export const path = (parts, ...values) => String.raw(parts, ...values.map(value => encodeURIComponent(String(value))))
 

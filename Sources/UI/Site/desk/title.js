@@ -6,14 +6,16 @@ import {notice} from "../frame/notice.js"
 import {ask, Refusal, unlessMissing} from "../staff/api.js"
 import {go} from "../staff/frame.js"
 import {column, hint, numberColumn, status, table} from "../staff/parts.js"
+import {deleteButton, deletedPanel} from "./deletion.js"
 import {Conflict, Draft} from "./draft.js"
 import {details, episodes, LABELS, markers, otherLicensors, ratings, translations} from "./fields.js"
 import {licences} from "./licences.js"
 import {artwork, Video} from "./media.js"
 import {
-  badge, button, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
-  TIME_ZONE,
+  badge, button, checkbox, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
+  TIME_ZONE, titleLink,
 } from "./parts.js"
+import {schedule} from "./schedule.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -32,8 +34,10 @@ export function titleScreen(signal) {
   const state = h(".actions")
   return h(".page", h(".heading", heading, state), loaded(async () => {
     if (NO_IDS.includes(id.trim())) throw new Refusal(400, `A title cannot have the ID “${id}”.`)
+    const deleted = await deletedPanel(id)
+    if (deleted) return deleted
     const owner = (await ask("GET", path`/api/v1/catalog/${id}/checklist?plan=basic`).catch(unlessMissing))?.video_id
-    if (owner && owner !== id && !signal.aborted) {
+    if (owner && owner !== id && owner !== parameter("series") && !signal.aborted) {
       return go(path`/desk/title?id=${owner}&episode=${id}`, {isRedirect: true})
     }
     const draft = new Draft(id)
@@ -45,6 +49,10 @@ export function titleScreen(signal) {
 }
 
 class Editor {
+  /** Empty unless this is an episode's own page. */
+  #seriesID = parameter("series")
+  #schedule = h(".stack")
+  #announce = checkbox("Show its name and date before then", "is_announced")
   #form = h(".stack")
   #lists = h(".stack")
   #episodes = h(".stack")
@@ -72,7 +80,7 @@ class Editor {
     this.state = state
     this.signal = signal
     draft.onChange = () => this.#drawSaveBar()
-    this.element = [h(".columns", this.#form, this.#side), this.#episodes, this.#saveBar]
+    this.element = [this.#schedule, h(".columns", this.#form, this.#side), this.#episodes, this.#saveBar]
     this.#draw()
   }
 
@@ -81,13 +89,19 @@ class Editor {
     fill(this.heading, saved.title ?? id)
     const isScheduled = saved.state === "live" && saved.live_from_ms > Date.now()
     fill(this.state, version ? badge(isScheduled ? "scheduled" : saved.state) : badge("not saved"),
-      h("code.clipped", id))
-    fill(this.#form, details(this.draft, () => this.#drawLists()), this.#lists, this.#belowForm)
+      h("code.clipped", id), this.#seriesID && titleLink(this.#seriesID, "Its series"),
+      version && deleteButton(id, saved.type === "series"))
+    fill(this.#form, details(this.draft, !!this.#seriesID, () => this.#drawLists()), this.#lists, this.#belowForm)
     this.#drawLists()
     this.#drawPublication()
     this.#drawSaveBar()
     if (!version) fill(this.#side, section("New title", hint("No title has this ID yet. Give it a name, and save it.")))
     else if (!this.#video) this.#drawSide()
+    if (saved.type === "series" && !this.#schedule.firstChild) {
+      const {element, refresh} = schedule(id, this.signal)
+      fill(this.#schedule, element)
+      this.#refreshes.push(refresh)
+    }
     this.#video?.follow(saved)
     for (const refresh of this.#refreshes) refresh()
   }
@@ -95,7 +109,8 @@ class Editor {
   #drawLists() {
     const {draft} = this
     fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
-    fill(this.#lists, markers(draft, () => this.#video?.preview.milliseconds ?? 0), translations(draft), ratings(draft),
+    const position = () => this.#video?.preview.milliseconds ?? 0
+    fill(this.#lists, !this.#seriesID && [markers(draft, position), translations(draft)], ratings(draft),
       otherLicensors(draft))
   }
 
@@ -114,14 +129,16 @@ class Editor {
     const start = saved.live_from_ms > Date.now() ? saved.live_from_ms : undefined
     const input = this.#goLive.querySelector("input")
     input.defaultValue = localTime(start)
+    const announce = this.#announce.querySelector("input")
+    announce.defaultChecked = !!saved.is_announced
     function publication() {
       const time = fromLocalTime(input.value) ?? null
       if (input.validity.badInput) throw new Refusal(400, "The time is incomplete. Complete it, or clear it.")
       if (time !== null && !(time > Date.now())) throw new Refusal(400, "That time is past. Clear it to publish now.")
-      return {state: "live", live_from_ms: time}
+      return {state: "live", live_from_ms: time, is_announced: (time !== null && announce.checked) || undefined}
     }
     const isLive = saved.state === "live" && !start
-    fill(this.#publication, !isLive && this.#goLive, h(".actions",
+    fill(this.#publication, !isLive && [this.#goLive, this.#seriesID && this.#announce], h(".actions",
       !isLive && button(start ? "Reschedule" : "Publish", "", () => this.#save(publication()), {isPrimary: true}),
       start && button("Back to draft", "", () => this.#save({state: "draft", live_from_ms: null})),
       isLive && button("Withdraw", "", () => this.#save({state: "withdrawn"}))))
@@ -205,7 +222,8 @@ class Editor {
     /** It does not publish or withdraw. @param {Json} version */
     const restore = async ({version}) => {
       const old = await ask("GET", path`/api/v1/catalog/${draft.id}?version=${version}`)
-      const fields = Object.keys({...draft.saved, ...old}).filter(field => !["state", "live_from_ms"].includes(field))
+      const fields = Object.keys({...draft.saved, ...old})
+        .filter(field => !["state", "live_from_ms", "is_announced", "episode_of"].includes(field))
       for (const field of fields) draft.set(field, old[field])
       this.#draw()
       notice(Object.keys(draft.edits).length

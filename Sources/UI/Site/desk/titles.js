@@ -4,14 +4,14 @@ import {h} from "../frame/dom.js"
 import {field, select} from "../frame/forms.js"
 import {go} from "../staff/frame.js"
 import {column, hint, table} from "../staff/parts.js"
-import {badge, button, counted, livePanel, page, parameter, path, prompt, query, titleLink} from "./parts.js"
-import {ID_RULE} from "./upload.js"
+import {badge, button, counted, ID_RULE, livePanel, page, parameter, path, prompt, query, titleLink} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
 const PAGE_TITLES = 50
 const STATUSES = [
   ["", "Any"], ["draft", "Draft"], ["scheduled", "Scheduled"], ["live", "Live"], ["withdrawn", "Withdrawn"],
+  ["deleted", "Deleted"],
 ]
 
 /** @param {AbortSignal} signal */

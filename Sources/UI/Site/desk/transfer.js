@@ -6,7 +6,8 @@ import {ask, Refusal, session, unlessMissing} from "../staff/api.js"
 import {path, uuid} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
-/** @typedef {{videoID: string, name: string, replaces: boolean, recipe: Json}} Order */
+/** @typedef {{videoID: string, seriesID?: string, name: string, replaces: boolean, recipe: Json}} Order */
+/** @typedef {{file: File, track?: string}} Sidecar Subtitles, or without a track the thumbnail. */
 
 const PART_BYTES = 8 << 20
 /** A node keeps what has arrived by then. */
@@ -23,21 +24,30 @@ export class Transfer {
   problem = ""
   /** @type {Json | undefined} */
   job
+  /** Why sidecars were refused. @type {string[]} */
+  refusals = []
+  /** When its first run is done or has stopped. */
+  ended = Promise.resolve()
   onChange = () => {}
   #run = new AbortController()
 
-  /** @param {File} file */
-  constructor(file) {
+  /** @param {File} file @param {Sidecar[]} sidecars */
+  constructor(file, sidecars = []) {
+    this.sidecars = sidecars
     this.file = file
     this.key = `upload ${session.name} ${file.size} ${file.lastModified} ${file.name}`
     /** @type {{id: string, jobKey: string, order?: Order}} */
     this.record = kept.get(this.key) ?? {id: uuid(), jobKey: uuid()}
   }
 
-  /** A new title is made a draft first, so that its encode does not publish it. @param {Order} order */
-  async begin(order) {
+  /**
+   * A new title is made a draft first, so that its encode does not publish it.
+   * @param {Order} order @param {Promise<void>} [turn] What it waits for.
+   */
+  async begin(order, turn) {
     const {videoID, name} = order
-    const exists = await ask("GET", path`/api/v1/catalog/${videoID}/checklist?plan=basic`).catch(unlessMissing)
+    const exists = order.seriesID
+      ?? await ask("GET", path`/api/v1/catalog/${videoID}/checklist?plan=basic`).catch(unlessMissing)
       ?? await ask("GET", path`/api/v1/videos/${videoID}/encoding`).catch(unlessMissing)
     if (exists && !order.replaces && videoID !== this.record.order?.videoID) {
       throw new Refusal(409, "A title has this ID. Choose another, or tick the box to give it this video.", "/id")
@@ -49,7 +59,7 @@ export class Transfer {
     const isSame = JSON.stringify(order) === JSON.stringify(this.record.order)
     this.record = {...this.record, order, jobKey: isSame ? this.record.jobKey : uuid()}
     kept.set(this.key, this.record)
-    this.resume()
+    this.ended = this.resume(turn)
   }
 
   stop() {
@@ -57,10 +67,12 @@ export class Transfer {
     this.#set("stopped", "")
   }
 
-  async resume() {
+  /** @param {Promise<void>} [turn] */
+  async resume(turn) {
     this.#run = new AbortController()
     const {signal} = this.#run
     this.#set("uploading", "")
+    await turn
     for (let failures = 0; !signal.aborted;) {
       const before = this.sentBytes
       try {
@@ -84,6 +96,7 @@ export class Transfer {
     await file.slice(0, 1).arrayBuffer().catch(() => {
       throw new Refusal(400, "The file cannot be read. It may be a folder, or have been moved or changed.")
     })
+    await this.#sendSidecars(order?.videoID ?? "")
     const start = `${route}/bytes?size_bytes=${file.size}`
     this.sentBytes = (await ask("GET", start, undefined, {signal, seconds: END_SECONDS})).offset
     while (this.sentBytes < file.size) {
@@ -99,6 +112,19 @@ export class Transfer {
       {headers: {"Idempotency-Key": jobKey}, seconds: 20})
     kept.remove(this.key)
     this.#set("done", "")
+  }
+
+  /** One that is refused does not hold the video back. @param {string} id */
+  async #sendSidecars(id) {
+    for (; this.sidecars.length; this.sidecars = this.sidecars.slice(1)) {
+      const {file, track} = this.sidecars[0]
+      const route = track ? path`/api/v1/videos/${id}/subtitles/${track}?publish=next_encode`
+        : path`/api/v1/catalog/${id}/artwork/thumbnail`
+      await ask("PUT", route, file, {seconds: PART_SECONDS}).catch(error => {
+        if (![400, 413, 415, 422].includes(error.status)) throw error
+        this.refusals.push(`${file.name} is left out: ${error.message}`)
+      })
+    }
   }
 
   /** @param {Transfer["state"]} state @param {string} problem */

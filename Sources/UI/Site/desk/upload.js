@@ -1,23 +1,19 @@
 // @ts-check
 // Sources to upload. They go on while the editor is on another screen.
 import {fill, h} from "../frame/dom.js"
-import {field, form, select} from "../frame/forms.js"
+import {field, form} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
-import {describe, session} from "../staff/api.js"
+import {ask, describe, session} from "../staff/api.js"
 import {bytes} from "../staff/format.js"
 import {patch} from "../staff/live.js"
 import {bar, hint} from "../staff/parts.js"
-import {button, checkbox, dropZone, fileButton, jobLink, page, parameter, path} from "./parts.js"
+import {readDrop} from "./drop.js"
+import {button, checkbox, dropZone, fileButton, ID_RULE, jobLink, page, parameter, path} from "./parts.js"
+import {recipe, recipeFields} from "./recipe.js"
+import {seasonForm} from "./season.js"
 import {Transfer} from "./transfer.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
-
-export const ID_RULE = {
-  pattern: "[A-Za-z0-9_.\\-]{1,128}", title: "Up to 128 letters, digits, hyphens, underscores or dots.",
-}
-const PRESETS = [
-  ["", "The node’s default"], ["veryfast", "Very fast"], ["faster", "Faster"], ["medium", "Medium"], ["slow", "Slow"],
-]
 
 /** The newest first. @type {{transfer: Transfer, element: HTMLElement, member: string}[]} */
 let cards = []
@@ -28,22 +24,63 @@ addEventListener("beforeunload", event => {
 
 export function uploadScreen() {
   const videoID = parameter("id")
+  const seriesID = parameter("series")
+  const seasons = h(".stack")
   const list = h(".columns")
   const draw = () => fill(list, cards.filter(card => card.member === session.name).map(card => card.element))
-  /** @param {File[]} files */
-  function take(files) {
-    for (const file of files.reverse()) {
-      const transfer = new Transfer(file)
-      const earlier = cards.find(card => card.transfer.key === transfer.key)
-      if (!file.size) notice(`${file.name} is empty.`)
-      else if (earlier?.transfer.state === "uploading") notice(`${file.name} is being uploaded already.`)
-      else cards = [card(transfer, videoID), ...cards.filter(card => card !== earlier)]
-    }
+  /** Episodes are sent one after another, so that the first can be encoded early. */
+  let turn = Promise.resolve()
+
+  /** @param {Transfer} transfer @param {string} id */
+  function add(transfer, id) {
+    const earlier = cards.find(card => card.transfer.key === transfer.key)
+    const isRunning = earlier?.transfer.state === "uploading"
+    if (isRunning) notice(`${transfer.file.name} is being uploaded already.`)
+    else cards = [card(transfer, id), ...cards.filter(card => card !== earlier)]
     draw()
+    return !isRunning
   }
+
+  /** @param {Json} video @param {import("./transfer.js").Order} order */
+  async function uploadEpisode(video, order) {
+    const transfer = new Transfer(video.file, video.sidecars)
+    if (!add(transfer, order.videoID)) return
+    await transfer.begin(order, turn)
+    turn = transfer.ended
+  }
+
+  /** @param {File[]} dropped */
+  async function sortOut(dropped) {
+    for (const file of dropped.filter(file => !file.size)) notice(`${file.name} is empty.`)
+    const files = dropped.filter(file => file.size)
+    if (videoID) return files.forEach(file => add(new Transfer(file), videoID))
+    const series = seriesID ? await ask("GET", path`/api/v1/catalog/${seriesID}`) : undefined
+    const {films, shows, problems} = await readDrop(files, series?.title)
+    if (series && shows.length > 1) throw new Error("These files are of several series. Drop them one series at a time.")
+    for (const film of films.reverse()) add(new Transfer(film.file, film.sidecars), "")
+    const forms = await Promise.all(shows.map(async videos => {
+      const {video_id, title} = series ?? await seriesNamed(videos[0].title) ?? videos[0]
+      return seasonForm(videos, {id: video_id, name: title}, problems, uploadEpisode)
+    }))
+    fill(seasons, forms, !forms.length && problems.map(text => h("p.alert", {role: "alert"}, text)))
+  }
+
+  /** @param {File[]} files */
+  const take = files => sortOut(files).catch(error => fill(seasons, h("p.alert", {role: "alert"}, error.message)))
+  let words = "Drop films or a season here, with their subtitles. Each film becomes a draft."
+  if (videoID) words = `Drop the video for ${videoID} here.`
+  if (seriesID) words = `Drop episodes of ${seriesID} here, with their subtitles.`
   draw()
-  const words = videoID ? `Drop the video for ${videoID} here.` : "Drop videos here. Each becomes a draft."
-  return page("Upload", null, dropZone(words, fileButton("Choose videos", {multiple: !videoID}, take), take), list)
+  const zone = dropZone(words, fileButton("Choose videos", {multiple: !videoID}, take), take)
+  return page("Upload", null, zone, seasons, list)
+}
+
+/** @param {string} name @returns {Promise<Json | undefined>} */
+async function seriesNamed(name) {
+  /** @type {Json[]} */
+  const titles = (await ask("GET", path`/api/v1/catalog-entries?q=${name}`)).titles
+  const found = titles.filter(one => one.type === "series" && one.title.toLowerCase() === name.toLowerCase())
+  return found.length === 1 ? found[0] : undefined
 }
 
 /** @param {Transfer} transfer @param {string} videoID The title that it is for, or empty. */
@@ -61,25 +98,15 @@ function orderForm(transfer, videoID) {
   const name = transfer.file.name.replace(/\.\w+$/, "").replace(/[._]+/g, " ").trim()
   const slug = name.normalize("NFKD").toLowerCase().replace(/\p{M}/gu, "").match(/[a-z0-9]+/g)?.join("-").slice(0, 100)
   return form([
-    hint(bytes(transfer.file.size), earlier && ". An earlier upload of this file will be resumed."),
+    hint(bytes(transfer.file.size), transfer.sidecars.map(({file}) => `, with ${file.name}`),
+      earlier && ". An earlier upload of this file will be resumed."),
     h(".pair", !videoID && field("Name", "name", {value: earlier?.name ?? name}),
       field("ID", "id", {...ID_RULE, value: videoID || (earlier?.videoID ?? slug), readonly: !!videoID})),
-    select("Encoder effort", "preset", PRESETS, earlier?.recipe.preset ?? ""),
-    field("Audio map, if the channels have no labels", "audio_map",
-      {value: earlier?.recipe.audio_map ?? "", placeholder: "en=1-6 de=7,8", required: false}),
-    field("Stream of bitmap subtitles to burn in", "burn_subtitles",
-      {value: earlier?.recipe.burn_subtitles ?? "", type: "number", min: 0, placeholder: "None", required: false}),
-    h(".stack", checkbox("Make a fast rendition first", "quick_first", earlier?.recipe.quick_first),
-      checkbox(videoID ? "Encrypt it, if it is not already" : "Encrypt it", "protection", !!earlier?.recipe.protection),
-      !videoID && checkbox("If a title has this ID, give it this video", "replaces")),
+    recipeFields(earlier?.recipe ?? {}, videoID ? "Encrypt it, if it is not already" : "Encrypt it"),
+    !videoID && checkbox("If a title has this ID, give it this video", "replaces"),
   ], "Start the upload", (/** @type {Json} */ values) => transfer.begin({
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
-    recipe: {
-      preset: values.preset || undefined, quick_first: values.quick_first ? true : undefined,
-      // Safari cannot decrypt cenc.
-      protection: values.protection ? "cbcs" : undefined, audio_map: values.audio_map?.trim() || undefined,
-      burn_subtitles: values.burn_subtitles ? Number(values.burn_subtitles) : undefined,
-    },
+    recipe: recipe(values),
   }), {describe})
 }
 
@@ -90,7 +117,7 @@ function progress(transfer) {
   return h(".stack",
     h("p.whole", bar(`Upload of ${file.name}`, sentBytes / file.size)),
     hint(job ? "Uploaded, and queued for encoding." : `${bytes(sentBytes)} of ${bytes(file.size)}`),
-    h("p.alert", {role: "alert"}, problem),
+    h("p.alert", {role: "alert"}, [problem, ...transfer.refusals].filter(Boolean).join("\n")),
     h(".actions", h("a.button.small", {href: path`/desk/title?id=${id}`, "aria-label": `Edit ${id}`}, "Edit"),
       state === "uploading" && button("Pause", file.name, () => transfer.stop()),
       state === "stopped" && button("Resume", file.name, () => void transfer.resume()),

@@ -7,10 +7,12 @@ import {brand} from "./brand.js"
 import {fill, h, kept} from "./dom.js"
 import {rememberFocus, restoreFocus} from "./focus-memory.js"
 import {firstStop, steerByArrows} from "./focus.js"
+import {form, pinField} from "./forms.js"
 import {drawHeader} from "./header.js"
 import {drawFooter} from "./legal.js"
 import {Problem} from "./net.js"
 import {failure} from "./problems.js"
+import {lockAtLaunch, needsPIN, unlockOffline} from "./profile-lock.js"
 import {continueOffline, renew, session, watchAs} from "./session.js"
 import {loadTexts, speak, t} from "./texts.js"
 
@@ -106,6 +108,12 @@ export function go(address, {replace = false} = {}) {
   reload()
 }
 
+/** Shows the same page with new data, at the same place. */
+export function redraw() {
+  history.replaceState({...history.state, top: scrollY, focus: rememberFocus()}, "")
+  return reload()
+}
+
 export function back(otherwise) {
   if (historyDepth()) history.back()
   else go(otherwise, {replace: true})
@@ -130,9 +138,11 @@ export async function reload() {
     await loadTexts()
     if (signal.aborted) return
     if (door) return go(`${door}?next=${encodeURIComponent(location.pathname + location.search)}`, {replace: true})
-    content = await page.show({id: decodeURIComponent(id ?? ""), query: new URLSearchParams(location.search), signal})
+    content = page.needs === "profile" && needsPIN(session.profile) ? offlinePIN(session.profile)
+      : await page.show({id: decodeURIComponent(id ?? ""), query: new URLSearchParams(location.search), signal})
     if (page === pages["/"] && !signal.aborted && Date.now() - loadedAt > MAX_AGE_MILLISECONDS) location.reload()
   } catch (problem) {
+    if (problem.kind === "pin" && !signal.aborted) return go(`/profiles?next=${encodeURIComponent(location.pathname + location.search)}`, {replace: true})
     const isLaunch = page === pages["/"] && !historyDepth() && !signal.aborted
     if (isLaunch && problem.isPassing && continueOffline()) return go("/downloads", {replace: true})
     content = [h("h1.unseen", brand.name), failure(problem, reload)]
@@ -164,9 +174,14 @@ async function doorBefore(page) {
   }
   if (page.needs === "account" || session.profile) return
   const known = (await ask("GET", "/profiles")).profiles.find(one => one.profile_id === kept.get("profile"))
-  if (!known) return "/profiles"
+  if (needsPIN(known)) await lockAtLaunch(known)
+  if (!known || needsPIN(known)) return "/profiles"
   watchAs(known)
 }
+
+/** For a launch without a network, which continues as the last profile. */
+const offlinePIN = profile => h(".state", h("h1", t("Enter the PIN for {0}", profile.name)),
+  form(pinField({autofocus: true}), t("Unlock"), ({pin}) => unlockOffline(profile, pin).then(reload)))
 
 function frame(page, content) {
   for (const dialog of document.querySelectorAll("dialog")) dialog.close()

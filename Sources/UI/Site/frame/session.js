@@ -9,12 +9,15 @@ export const session = {user: null, token: null, profile: null}
 const tabs = new BroadcastChannel("session")
 let renewing, renewAt = 0, tokens = 0
 
-tabs.onmessage = ({data}) => (data !== "lock" || session.profile?.is_locked) && location.reload()
+tabs.onmessage = ({data}) => {
+  const isAffected = session.profile?.is_locked && data !== `lock ${profileID()}`
+  if (!data.startsWith("lock") || isAffected) location.reload()
+}
 
-/** A device has one locked profile open at most; this token says which. */
-export function takeLock(answer) {
+/** A device has one locked profile open at most; this token says which. Other tabs with `sparedID` stay as they are. */
+export function takeLock(answer, sparedID = "") {
   takeToken(answer)
-  tabs.postMessage("lock")
+  tabs.postMessage(`lock ${sparedID}`)
 }
 
 function takeToken(answer) {
@@ -48,6 +51,7 @@ async function begin(way, body) {
 async function forgetViewer() {
   kept.set("profile", null)
   kept.remove("last viewer")
+  kept.remove("pin")
   keptInTab.remove("stream")
   await eraseAll().catch(console.error)
 }

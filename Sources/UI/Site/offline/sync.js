@@ -16,7 +16,11 @@ const doneAt = new Map()
 let isSyncing = false
 
 export function keepInSync() {
-  addEventListener("online", sync)
+  addEventListener("online", () => {
+    // A title may have been taken down meanwhile.
+    doneAt.delete(`licences ${profileID()}`)
+    sync()
+  })
   setInterval(sync, RETRY_MILLISECONDS)
   sync()
 }

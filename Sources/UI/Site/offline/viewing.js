@@ -19,14 +19,16 @@ export class OfflineViewing {
     }, {signal})
   }
 
-  /** @param {{profile_id: string, video_id: string, completed: boolean, reported_at_ms: number}} position */
-  save({profile_id, video_id, completed, reported_at_ms}) {
+  /**
+   * @param {{profile_id: string, video_id: string, episode_id?: string, completed: boolean, reported_at_ms: number}} at
+   */
+  save({profile_id, video_id, episode_id, completed, reported_at_ms}) {
     const played_ms = Math.round(this.#seconds * 1000)
     if (!played_ms) return
     this.#startedAt ||= reported_at_ms - played_ms
     this.#isCompleted ||= completed
     const body = {
-      profile_id, video_id, viewing_id: this.#id, started_at_ms: this.#startedAt, played_ms,
+      profile_id, video_id: episode_id ?? video_id, viewing_id: this.#id, started_at_ms: this.#startedAt, played_ms,
       completed: this.#isCompleted,
     }
     enqueue(`viewing ${this.#id}`, {method: "PUT", path: "/playback/offline-viewing", body})

@@ -18,15 +18,18 @@ function playButtons(id, begun) {
 
 /** `title` is all that the API has of it; `level` is the heading's. `actions` stay on one line; `aside` goes below them if it must. */
 export function billboard(title, {level, eyebrow, actions, aside, begun}) {
-  const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number)).size
+  const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number).filter(Boolean)).size
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
   const backdrop = artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})
   backdrop.addEventListener("load", () => backdrop.parentElement.dataset.kind = backdrop.dataset.kind)
+  const logo = artwork(id, ["logo"], 480, {isEager: true})
+  logo.classList.add("title-logo")
+  logo.addEventListener("error", () => logo.remove())
   return h("section.billboard",
     h(".backdrop", backdrop),
     h(".cover.art", artwork(id, ["poster"], 400, {isEager: true})),
-    h(".words", eyebrow && h("p.eyebrow", eyebrow), h(level + (name.length > 28 ? ".long" : ""), said(name)),
+    h(".words", eyebrow && h("p.eyebrow", eyebrow), logo, h(level + (name.length > 28 ? ".long" : ""), said(name)),
       h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).map(genre).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
         title.maturity_rating && h("span.rating", title.maturity_rating)),
       title.synopsis && h("p.synopsis", {dir: "auto"}, title.synopsis),

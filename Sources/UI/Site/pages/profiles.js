@@ -4,8 +4,9 @@ import {AVATARS, avatar} from "../frame/avatars.js"
 import {h, icon, said} from "../frame/dom.js"
 import {choices, field, formDialog, passwordField, pinField, select} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
+import {lockAgain, unlock} from "../frame/profile-lock.js"
 import {go, reload} from "../frame/router.js"
-import {session, signOut, takeLock, watchAs} from "../frame/session.js"
+import {session, signOut, watchAs} from "../frame/session.js"
 import {LANGUAGES, language, t} from "../frame/texts.js"
 import {numberPad} from "../tv/keyboard.js"
 import {isTelevision} from "../tv/layout.js"
@@ -37,13 +38,13 @@ async function choose(profile, all, next) {
     const fields = [pin, isTelevision && numberPad(pin.control), h("p.hint", h("a", {href: "/profiles?manage"}, t("Forgot it? Set another with the account’s password.")))]
     return formDialog(t("Enter the PIN for {0}", profile.name), fields, t("Unlock"), async values => {
       pin.control.value = ""
-      takeLock(await ask("POST", `/profiles/${profile.profile_id}/unlock`, values))
+      await unlock(profile, values.pin)
       open()
     })
   }
   // Whoever has the device now is not to find a locked profile open.
   const locked = all.find(one => one.is_locked)
-  if (locked) takeLock(await ask("DELETE", `/profiles/${locked.profile_id}/unlock`))
+  if (locked) await lockAgain(locked)
   open()
 }
 

@@ -1,12 +1,13 @@
 import {askFor, path} from "../frame/api.js"
-import {artwork, card, row, watchPath} from "../frame/cards.js"
-import {fill, h, icon, said} from "../frame/dom.js"
-import {choices, dialog} from "../frame/forms.js"
+import {card, row} from "../frame/cards.js"
+import {h, said} from "../frame/dom.js"
+import {dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
-import {genre, language, length, t} from "../frame/texts.js"
+import {genre, language, nameOf, t} from "../frame/texts.js"
 import {showTrailer} from "../player/trailer.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
 import {downloadButton} from "./download-button.js"
+import {episodeSection} from "./episodes.js"
 
 export async function title({id, signal}) {
   const [found, similar, begun] = await Promise.all([
@@ -17,7 +18,7 @@ export async function title({id, signal}) {
   const trailer = await trailerButton(found)
   return [
     billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [trailer, download, why]}),
-    h(".rows", found.episodes?.length > 0 && episodes(found, signal), about(found),
+    h(".rows", found.episodes?.length > 0 && episodeSection(found, signal), about(found),
       similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
 }
@@ -29,34 +30,17 @@ async function trailerButton({video_id, title, trailer_id}) {
   return isPlayable && h("button.button", {onclick: () => showTrailer(title, request)}, h("span", t("Trailer")))
 }
 
-function episodes(series, signal) {
-  const seasons = [...new Set(series.episodes.map(one => one.season_number))]
-  const first = seasons.find(season => season === history.state?.season) ?? seasons[0]
-  const item = one => h("li", h(one.is_available ? "a.episode" : ".episode", {href: one.is_available && watchPath(series.video_id, one.episode_id)},
-    h("span.count", one.episode_number),
-    h("span.art", artwork(series.video_id, ["thumbnail", "poster"], 320), one.is_available && h("span.disc", icon("play"))),
-    h("span.text", h("span.name", said(one.title)), one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis)),
-    h("span.facts", one.is_available ? one.duration_ms && length(one.duration_ms) : t("Coming soon"))),
-  one.is_available && downloadButton({video_id: series.video_id, episode_id: one.episode_id, name: series.title}, signal, one.title ?? ""))
-  const list = h("ol.episodes"), show = season => fill(list, series.episodes.filter(one => one.season_number === season).map(item))
-  // Back from an episode returns to its season.
-  const choose = season => {
-    history.replaceState({...history.state, season}, "")
-    show(season)
-  }
-  return h("section.part", h("h2", t("Episodes")),
-    seasons.length > 1 && choices(t("Season"), seasons.map(season => [season, t("Season {0}", season)]), first, choose), show(first))
-}
-
-function about({directors = [], cast = [], genres = [], synopsis = ""}) {
+function about({directors = [], cast = [], genres = [], synopsis = "", audio_languages = [], subtitle_languages = []}) {
   const links = (label, names, address, words = same => same) => names.length > 0 && h("div", h("dt", label),
     h("dd", names.slice(0, 24).map(name => h("a.chip", {href: address(name)}, said(words(name))))))
+  const languages = (label, codes) => codes.length > 0 && h("div", h("dt", label), h("dd", codes.map(code => nameOf("language", code)).join(", ")))
   const person = name => path`/browse?person=${name}`
   // The billboard shows a few lines of it.
   const story = synopsis.length > 200 && h("p.story", {dir: "auto"}, synopsis)
-  return (story || directors.length + cast.length + genres.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
+  return (story || directors.length + cast.length + genres.length + audio_languages.length + subtitle_languages.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
     h("dl", links(t("Directed by"), directors, person), links(t("Cast"), cast, person),
-      links(t("Genres"), genres, name => path`/browse?genre=${name}`, genre))))
+      links(t("Genres"), genres, name => path`/browse?genre=${name}`, genre),
+      languages(t("Audio"), audio_languages), languages(t("Subtitles"), subtitle_languages))))
 }
 
 async function explain({video_id}) {

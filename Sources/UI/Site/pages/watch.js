@@ -3,7 +3,7 @@ import {apiNode, askFor, path} from "../frame/api.js"
 import {brand} from "../frame/brand.js"
 import {watchPath} from "../frame/cards.js"
 import {fill, h, iconButton, said} from "../frame/dom.js"
-import {explain, failure, state} from "../frame/problems.js"
+import {explain, failure, orSay, state} from "../frame/problems.js"
 import {back, go} from "../frame/router.js"
 import {language, t} from "../frame/texts.js"
 import {StoredPlayback, finishedDownload} from "../offline/stored-playback.js"
@@ -18,6 +18,7 @@ import {Subtitles} from "../player/subtitles.js"
 import {Thumbnails} from "../player/thumbnails.js"
 import {keyName} from "../tv/remote.js"
 import {stream} from "./account.js"
+import {showEpisodes} from "./episodes.js"
 
 const IDLE_MILLISECONDS = 3000
 /** A viewer who moves between the controls by keys gets longer. */
@@ -145,7 +146,8 @@ class Screen {
     video.addEventListener("play", this.#wake, {signal})
     const prepare = () => this.#castVideo ?? this.play(video.played.length ? video.currentTime : undefined, video)
     const cast = !this.isDownload && castButton(engine, Boolean(playback.manifest.drm), prepare)
-    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next, cast}),
+    const episodes = episode && !this.isDownload && orSay(() => showEpisodes(this.id, episode.episode_id))
+    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next, episodes, cast}),
       prompts(engine, playback, {next, cover: this.cover, leave: this.leave, again: () => this.play(0)}))
     this.#wake()
     const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`

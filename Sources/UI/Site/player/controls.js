@@ -22,7 +22,7 @@ export function actions({video, seconds}) {
 }
 
 /** `next` goes to the next episode, where there is one. */
-export function controls(engine, {subtitles, stats, thumbnails, next, cast}) {
+export function controls(engine, {subtitles, stats, thumbnails, next, episodes, cast}) {
   const {video} = engine, act = actions(engine)
   const [toggle, mute, fill] = [act.toggle, act.mute, act.fill].map(onclick => h("button.round", {onclick}))
   const volume = h("input.volume", {type: "range", max: 1, step: 0.05, "aria-label": t("Volume"), oninput() {
@@ -43,7 +43,7 @@ export function controls(engine, {subtitles, stats, thumbnails, next, cast}) {
     // A button that is clicked does not take the focus, so that Space goes on pausing.
     {onmousedown: event => event.target.closest("button") && event.preventDefault()},
     toggle, iconButton("rewind", t("Back 10 seconds"), act.back), iconButton("forward", t("Forward 10 seconds"), act.forward), !isTelevision && [mute, volume],
-    h("span.gap"), next && iconButton("next", t("Next episode"), next),
+    h("span.gap"), next && iconButton("next", t("Next episode"), next), episodes && iconButton("episodes", t("Episodes"), episodes),
     iconButton("subtitles", t("Audio and subtitles"), () => languageMenu(engine, subtitles)),
     iconButton("settings", t("Settings"), () => settingsMenu(engine, stats)),
     // compat document.pictureInPictureEnabled: used only where the browser offers it

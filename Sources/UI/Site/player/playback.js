@@ -197,6 +197,7 @@ export class Playback {
 
   #tell() {
     const batch = this.#takeEvents()
-    if (batch) tellFor("POST", "/playback/events", {...this.#names, ...batch}).catch(() => {})
+    const video_id = this.manifest.episode?.episode_id ?? this.manifest.video_id
+    if (batch) tellFor("POST", "/playback/events", {...this.#names, video_id, ...batch}).catch(() => {})
   }
 }

@@ -1,0 +1,52 @@
+// @ts-check
+// A series' saved episodes, each with its state, its date and its video.
+import {h} from "../frame/dom.js"
+import {field, select} from "../frame/forms.js"
+import {ask, Refusal} from "../staff/api.js"
+import {column, hint, table} from "../staff/parts.js"
+import {badge, button, livePanel, moment, path, prompt} from "./parts.js"
+import {label, listing, release, releaseFields} from "./release.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+
+/** @param {string} id @param {AbortSignal} signal */
+export function schedule(id, signal) {
+  const route = path`/api/v1/catalog/${id}/episodes`
+  /** @param {Json} one */
+  const name = one => h("a.link.clipped", {href: path`/desk/title?id=${one.episode_id}&series=${id}`}, one.title)
+  /** @param {Json} one */
+  const video = one => one.has_video ? "Encoded"
+    : h("a.link", {href: path`/desk/upload?id=${one.episode_id}`, "aria-label": `Upload ${label(one)}`}, "Upload")
+  const panel = livePanel("Episodes and releases", route, 5, ({episodes}) => [
+    table("Releases", [
+      column("Episode", label), column("Name", name),
+      column("State", one => badge(one.is_taken_down ? "taken down" : one.status)),
+      column("From", one => one.live_from_ms && moment(one.live_from_ms) + (one.is_announced ? ", announced" : "")),
+      column("Video", video), column("Own rating", one => one.maturity_rating),
+    ], episodes, "It has no episodes yet."),
+    h(".actions", h("a.button.small", {href: path`/desk/upload?series=${id}`}, "Upload episodes"),
+      episodes.length > 0 && button("Release a season", "", () => releaseSeason(route, panel.refresh))),
+  ], signal)
+  panel.element.classList.add("schedule")
+  return panel
+}
+
+/** @param {string} route @param {() => void} onChange */
+async function releaseSeason(route, onChange) {
+  /** @returns {Promise<Json[]>} */
+  const read = async () => (await ask("GET", route)).episodes
+  const seasons = [...new Set((await read()).map(one => String(one.season_number)))]
+  prompt("Release a season", [
+    h(".pair", select("Season", "season", seasons.map(one => [one, one === "0" ? "Specials" : one]), seasons.at(-1)),
+      field("From episode", "first", {type: "number", min: 0, placeholder: "All", required: false})),
+    releaseFields("weekly"), hint("A later date hides an episode that is live. Withdrawn episodes stay so."),
+  ], "Save the release", async values => {
+    const chosen = (await read()).filter(one => String(one.season_number) === values.season
+      && one.episode_number >= Number(values.first))
+    if (!chosen.length) throw new Refusal(400, "That leaves no episode to release.", "/first")
+    const episodes = chosen.flatMap((one, index) =>
+      ["withdrawn", "deleted"].includes(one.status) ? [] : {...listing(one), ...release(values, index)})
+    await ask("PUT", route, {episodes})
+    onChange()
+  })
+}

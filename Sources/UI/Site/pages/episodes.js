@@ -1,0 +1,122 @@
+// @ts-check
+// A series' episodes with the profile's progress, on its page and in the player.
+import {apiNode, askFor, path} from "../frame/api.js"
+import {artwork, watchPath} from "../frame/cards.js"
+import {fill, h, icon, iconButton, said} from "../frame/dom.js"
+import {choices, dialog} from "../frame/forms.js"
+import {orSay} from "../frame/problems.js"
+import {go, redraw} from "../frame/router.js"
+import {language, length, t} from "../frame/texts.js"
+import {downloadButton} from "./download-button.js"
+
+/**
+ * @typedef {object} Episode
+ * @property {string} episode_id
+ * @property {number} season_number
+ * @property {number} episode_number
+ * @property {string} title
+ * @property {string} [synopsis]
+ * @property {string} [thumbnail]
+ * @property {number} [duration_ms]
+ * @property {number} [position_ms]
+ * @property {number} [available_from_ms]
+ * @property {boolean} is_available
+ * @property {boolean} [is_watched]
+ */
+/** @typedef {{video_id: string, title: string, episodes: Episode[], play_episode_id?: string}} Series */
+
+const WIDTH = 320
+/** @type {Intl.DateTimeFormatOptions} */
+const RELEASE_FORMAT = {weekday: "long", day: "numeric", month: "long", hour: "numeric", minute: "2-digit"}
+
+/** @param {Series} series @param {AbortSignal} signal */
+export function episodeSection(series, signal) {
+  const {video_id, title: name} = series
+  /** @param {Episode} one */
+  const item = one => h("li", line(series, one, series.play_episode_id), h("span.marks", one.is_available && [
+    downloadButton({video_id, episode_id: one.episode_id, name}, signal, one.title ?? ""), watchedButton(one),
+  ]))
+  // Back from an episode returns to its season.
+  const remember = (/** @type {number} */ season) => history.replaceState({...history.state, season}, "")
+  return h("section.part", h("h2", t("Episodes")),
+    bySeason(series, history.state?.season ?? seasonOf(series, series.play_episode_id), item, remember))
+}
+
+/** @param {string} seriesID @param {string} playingID */
+export async function showEpisodes(seriesID, playingID) {
+  /** @type {Series} */
+  const series = await askFor("GET", path`/titles/${seriesID}`, {fields: "episodes"})
+  /** Back must leave the player, however many episodes were chosen. @param {Episode} one */
+  const item = one => h("li", {
+    onclick(/** @type {Event} */ event) {
+      event.preventDefault()
+      event.stopPropagation()
+      if (one.episode_id === playingID) sheet.close()
+      else if (one.is_available) go(watchPath(series.video_id, one.episode_id), {replace: true})
+    },
+  }, line(series, one, playingID))
+  const sheet = dialog("episode-sheet", t("Episodes"), bySeason(series, seasonOf(series, playingID), item, () => {}))
+  sheet.querySelector("[aria-current]")?.focus()
+}
+
+/** @param {Series} series @param {string | undefined} id */
+const seasonOf = (series, id) => series.episodes.find(one => one.episode_id === id)?.season_number
+
+/**
+ * @param {Series} series @param {number | undefined} wanted The season to open.
+ * @param {(episode: Episode) => HTMLElement} item @param {(season: number) => void} onChoice
+ */
+function bySeason({episodes}, wanted, item, onChoice) {
+  const numbers = [...new Set(episodes.map(one => one.season_number))]
+  const seasons = [...numbers.filter(Boolean), ...numbers.filter(season => !season)]
+  const first = seasons.find(season => season === wanted) ?? seasons[0]
+  const list = h("ol.episodes")
+  /** @param {number} season */
+  const show = season => fill(list, episodes.filter(one => one.season_number === season).map(item))
+  /** @param {number} season */
+  function choose(season) {
+    onChoice(season)
+    show(season)
+  }
+  const options = seasons.map(season => [season, season ? t("Season {0}", season) : t("Specials")])
+  return [seasons.length > 1 && choices(t("Season"), options, first, choose), show(first)]
+}
+
+/** @param {Series} series @param {Episode} one @param {string | undefined} currentID */
+function line(series, one, currentID) {
+  const {is_available, is_watched, position_ms, duration_ms, available_from_ms} = one
+  const begun = position_ms && duration_ms ? Math.max(1, Math.round(100 * position_ms / duration_ms)) : 0
+  const percent = begun || (is_watched ? 100 : 0)
+  const release = available_from_ms && new Date(available_from_ms).toLocaleString(language, RELEASE_FORMAT)
+  const note = (begun && t("{0}% watched", begun)) || (is_watched && t("Watched")) || release
+  return h(is_available ? "a.episode" : ".episode", {
+    href: is_available && watchPath(series.video_id, one.episode_id),
+    "aria-current": one.episode_id === currentID && "true",
+  },
+  h("span.count", one.episode_number),
+  h("span.art", picture(series, one), is_available && h("span.disc", icon("play")),
+    percent > 0 && h("span.progress", {"--done": `${percent}%`})),
+  h("span.text", h("span.name", said(one.title)), one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis),
+    note && h("span.facts", note)),
+  h("span.facts", is_available ? duration_ms && length(duration_ms) : t("Coming soon")))
+}
+
+/** Its own, or else the series'. @param {Series} series @param {Episode} one */
+function picture(series, {thumbnail}) {
+  const shared = () => artwork(series.video_id, ["thumbnail", "poster"], WIDTH)
+  if (!thumbnail?.startsWith("/api/")) return shared()
+  const image = h("img", {
+    alt: "", loading: "lazy", decoding: "async",
+    src: `${apiNode()}${thumbnail}?width=${Math.ceil(WIDTH * devicePixelRatio)}`,
+    onload: () => image.classList.add("loaded"), onerror: () => image.replaceWith(shared()),
+  })
+  return image
+}
+
+/** The page is drawn again, because Play may now start another episode. @param {Episode} one */
+function watchedButton({episode_id, title, is_watched}) {
+  return iconButton(is_watched ? "check" : "unwatched", t("Watched: {0}", title), orSay(async () => {
+    await askFor(is_watched ? "DELETE" : "PUT", path`/watched/${episode_id}`)
+    await redraw()
+  }), {"aria-pressed": String(Boolean(is_watched))})
+}
