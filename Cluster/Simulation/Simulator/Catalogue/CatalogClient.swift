@@ -1,0 +1,86 @@
+// Sends a `CatalogRun`'s requests by operation ID, to one node after another, and knows which routes were never asked.
+
+import Base
+import Crypto
+import World
+
+final class CatalogClient {
+  struct Answer {
+    var status = 0
+    var text = ""
+    var json = JSON.null
+
+    var isSuccess: Bool { (200..<300).contains(status) }
+  }
+
+  private struct Operation {
+    let method: FetchMethod
+    let path: String
+    let namesTitles: Bool
+  }
+
+  private static let methods: [String: FetchMethod] = ["get": .get, "put": .put, "post": .post, "delete": .delete]
+  /// In a route's path, request or response.
+  private static let titleWords = ["video_id", "episode_id", "/titles", "/title/"]
+
+  let site: OperatedCluster
+  var node = 0
+  private(set) var requestCount = 0
+  private var operations: [String: Operation] = [:]
+  private var asked: Set<String> = []
+
+  init(_ site: OperatedCluster) { self.site = site }
+
+  var now: Int64 { site.terminal.world.clock.wallMilliseconds }
+
+  /// The routes for viewers that name a title, and that were never asked.
+  var uncovered: [String] { operations.filter { $1.namesTitles && !asked.contains($0) }.keys.sorted() }
+
+  func readRoutes() throws {
+    for path in try send(.get, "/api/v1/openapi.json").json["paths"]?.members ?? [] {
+      for route in path.value.members ?? [] {
+        guard let method = Self.methods[route.key], let id = route.value["operationId"]?.string else { continue }
+        let scopes = route.value["security"]?[0]?.members?.first?.value.array ?? []
+        let text = path.key + route.value.text
+        let namesTitles = scopes.isEmpty && Self.titleWords.contains { text.contains($0) }
+        operations[id] = Operation(method: method, path: path.key, namesTitles: namesTitles)
+      }
+    }
+  }
+
+  func token(of subject: String, scopes: [String] = []) -> String {
+    let claims = BearerClaims(
+      subject: subject, audience: BearerTokens.apiAudience, issuedAt: site.nowSeconds, expiresAt: site.nowSeconds + 600,
+      scopes: scopes)
+    let tokens: BearerTokens? = BearerTokens(secret: SimulatedCluster.tokenSecret)
+    return tokens?.mint(claims) ?? ""
+  }
+
+  /// - Parameter parameters: of the path, in order.
+  func call(_ id: String, _ parameters: [String] = [], query: String = "", body: JSON? = nil, token: String? = nil)
+    throws
+    -> Answer
+  {
+    guard let operation = operations[id] else { throw OperatorFailure("there is no operation \(id)") }
+    asked.insert(id)
+    var values = parameters[...]
+    let segments = operation.path.split(separator: "/").map { $0.hasPrefix("{") ? values.popFirst() ?? "" : String($0) }
+    return try send(operation.method, "/" + segments.joined(separator: "/") + query, body: body, token: token)
+  }
+
+  private func send(_ method: FetchMethod, _ path: String, body: JSON? = nil, token: String? = nil) throws -> Answer {
+    requestCount += 1
+    var headers = [FetchHeader("Content-Type", "application/json")]
+    if let token { headers.append(FetchHeader("Authorization", "Bearer \(token)")) }
+    let host = site.cluster.hosts[node % site.cluster.hosts.count]
+    let request = FetchRequest(
+      method, "http://\(host.address):8080\(path)", headers: headers, body: .bytes(body?.utf8 ?? []),
+      timeout: .seconds(20))
+    let response = site.wait { try? await $0.fetch.send(request) }
+    let text = String(decoding: response?.body ?? [], as: UTF8.self)
+    guard let response, response.status < 500, ![400, 401].contains(response.status) else {
+      throw OperatorFailure("\(path) has failed: \(text)")
+    }
+    return Answer(status: response.status, text: text, json: (try? JSON(parsing: response.body)) ?? .null)
+  }
+}
