@@ -198,8 +198,8 @@ class Browser:
         """Chooses a file in the file input whose name begins so."""
         self.devtools("DOM.setFileInputFiles", files=[str(file)], backendNodeId=self.find("button", f"{name}…"))
 
-    def drop(self, name, file):
-        """Drags a file onto the button whose name begins so."""
+    def drop(self, name, *files):
+        """Drags files onto the button whose name begins so."""
         x, y = self.point("button", f"{name}…")
         for kind in ("dragEnter", "dragOver", "drop"):
-            self.devtools("Input.dispatchDragEvent", type=kind, x=x, y=y, data={"items": [], "files": [str(file)], "dragOperationsMask": 1})
+            self.devtools("Input.dispatchDragEvent", type=kind, x=x, y=y, data={"items": [], "files": list(map(str, files)), "dragOperationsMask": 1})

@@ -11,7 +11,7 @@ import harness
 import pytest
 from browser import browser
 from cluster import address, request
-from pages import SITE, plays, sign_in, video
+from pages import PASSWORD, SITE, plays, sign_in, video
 from test_pages import has_no_faults, module
 from test_television import CUE, OtherDevice, service, shoot
 
@@ -53,6 +53,29 @@ def test_downloads_survive_failures_and_play_without_any_node(directory):
             is_reported(cluster)
             loses_what_is_taken_down(phone, cluster)
             signs_out(phone, account)
+
+
+@pytest.mark.slow
+def test_a_launch_without_a_network_asks_for_the_pin(directory):
+    with service(directory, ("rides-1", 6, {})) as cluster:
+        account = OtherDevice()
+        account.ask("PUT", f"/profiles/{account.profile}/pin", {"pin": "1815", "password": PASSWORD})
+        with browser(390, 844, profile=directory / "phone") as phone:
+            phone.open(f"{SITE}/sign-in")
+            sign_in(phone)
+            phone.click("button", "Ada")
+            phone.type("PIN", "1815")
+            phone.press("Enter")
+            phone.find("heading", "Home")
+            downloads_an_episode(phone)
+        cluster.stop(1)
+        with browser(390, 844, profile=directory / "phone") as phone:
+            phone.open(SITE)
+            for pin, words in ("1852", "That PIN isn"), ("1815", "Your downloads still play"):
+                phone.type("PIN", pin)
+                shoot(phone, "phone-offline-pin")
+                phone.press("Enter")
+                phone.sees(words)
 
 
 def downloads_despite_failures(phone, account):
