@@ -15,6 +15,7 @@ final class SimulatedFetch: Fetch {
   ) -> any FetchTransfer {
     let transfer = SimulatedTransfer(
       request, files: process.files, timers: process.world.timers, completion: completion)
+    transfer.finishesOnTimeout = process.network.acceptsWhilePaused
     process.schedule(after: 0) { [process] in transfer.begin(over: process.world.wire) }
     return transfer
   }
@@ -27,6 +28,8 @@ private final class SimulatedTransfer: FetchTransfer, StreamHandler {
     var bodyBytes: Int
   }
 
+  /// Whether a timeout sends FIN, as a kernel does. A reset would cancel a request that waits in the server's socket.
+  var finishesOnTimeout = false
   private let request: FetchRequest
   private let files: MemoryDisk
   private let timers: any Timers
@@ -91,7 +94,7 @@ private final class SimulatedTransfer: FetchTransfer, StreamHandler {
   private func end(_ result: Result<FetchResponse, FetchFailure>) {
     let told = completion
     completion = nil
-    stream?.close()
+    if finishesOnTimeout, case .failure(.timedOut) = result { stream?.finish() } else { stream?.close() }
     stream = nil
     told?(result)
   }
