@@ -163,9 +163,9 @@ struct RaftBed {
     while !self[to].unsynced.isEmpty { sync(to) }
   }
 
-  /// Delivers and syncs until nothing is left to be done.
+  /// Delivers and syncs until nothing is left to be done. After a violation, messages may go round for ever.
   mutating func settle() {
-    while !wire.isEmpty || voters.contains(where: { !$0.unsynced.isEmpty }) {
+    while violations.isEmpty, !wire.isEmpty || voters.contains(where: { !$0.unsynced.isEmpty }) {
       for number in 1...voters.count { sync(number) }
       if !wire.isEmpty { deliver(0) }
     }

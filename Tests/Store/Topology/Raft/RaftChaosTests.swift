@@ -66,7 +66,7 @@ import Testing
     for _ in 1...40 {
       bed.now = bed.now + .milliseconds(250)
       for number in 1...count { bed.tick(number, random: random.next()) }
-      if bed.violations.isEmpty { bed.settle() }
+      bed.settle()
     }
     if let leader = bed.leader { propose("end", leader, &bed) }
     bed.settle()
