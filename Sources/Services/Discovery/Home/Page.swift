@@ -42,6 +42,10 @@ struct Page {
       genres.append(genre)
     }
     var rows = visitor.personal.rows + common.rows
+    // A cached row's heading may name a title that has been hidden since.
+    rows.removeAll { [admits] row in
+      row.kind == .becauseYouWatched && row.picks.first.map { $0.cause >= 0 && admits(Int($0.cause)) } != true
+    }
     // Two spellings of a genre have one id.
     for row in genres.map(common.row) where !rows.suffix(genres.count).contains(where: { $0.id == row.id }) {
       rows.append(row)
