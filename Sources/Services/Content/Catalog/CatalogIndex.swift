@@ -196,6 +196,7 @@ final class CatalogIndex {
   }
 
   func reread(_ ids: [String]) async throws {
+    let linked = episodesLinked(to: ids)
     let titles = Dictionary(try await store.titles(ids).map { ($0.id, $0) }) { first, _ in first }
     let (encoded, rights) = (try await store.encoded(ids), try await store.rights(ids))
     stale.subtract(ids)
@@ -203,7 +204,26 @@ final class CatalogIndex {
     for (id, rights) in zip(ids, rights) {
       shelf.set(rights: rights, isEncoded: encoded[id] != nil, durationMilliseconds: encoded[id] ?? nil, of: id)
       set(titles[id], as: id)
+      // An edit links its episodes at once. If one is removed before this node reads the series, no card has listed it.
+      let removed = linked[id]?.subtracting(titles[id]?.episodes.map(\.id) ?? []) ?? []
+      for episode in removed.sorted() where shelf.series(of: episode) == id {
+        shelf.link(episode, to: nil)
+        stale.insert(episode)
+      }
     }
+  }
+
+  /// By the ID of their series.
+  private func episodesLinked(to ids: [String]) -> [String: Set<String>] {
+    let numbers = Set(ids.filter { shelf[$0]?.card?.title.isSeries != false }.compactMap(shelf.number))
+    guard !numbers.isEmpty else { return [:] }
+    let slots = shelf.slots
+    var linked: [String: Set<String>] = [:]
+    for index in slots.indices {
+      guard let series = slots[index].series, numbers.contains(series) else { continue }
+      linked[slots[series].id, default: []].insert(slots[index].id)
+    }
+    return linked
   }
 
   func set(_ title: Title?, as id: String) {
