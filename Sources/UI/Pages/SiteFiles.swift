@@ -51,7 +51,8 @@ struct SiteFiles: Sendable {
     }
     self.version = version
     files = Dictionary(
-      uniqueKeysWithValues: assets.map { path, bytes in
+      uniqueKeysWithValues: assets.map { path, source in
+        let bytes = path.hasSuffix(".js") ? Self.withoutComments(source) : source
         let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
         return (path, File(contentType: type, bytes: bytes, gzipped: Gzip.compress(bytes, level: 9)))
       })
@@ -62,6 +63,14 @@ struct SiteFiles: Sendable {
     pagePaths = Self.pagePaths(inApp: text("app.js"))
     let firstSegments = pagePaths.map { "/" + ($0.split(separator: "/").first ?? "") }
     serviceWorker = text("service-worker.js").replacing("{pages}", with: firstSegments.joined(separator: " "))
+  }
+
+  /// Empties the lines that are only a comment, so line numbers stay. No string of a script may have such a line.
+  private static func withoutComments(_ script: [UInt8]) -> [UInt8] {
+    let lines = script.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
+      line.drop { $0 == 0x20 }.starts(with: "// ".utf8) ? [] : line
+    }
+    return Array(lines.joined(separator: [0x0A]))
   }
 
   /// Each page has a line that starts with its path in quotes. A path that ends in a slash is followed by a title's ID.

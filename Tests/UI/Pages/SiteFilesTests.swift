@@ -41,6 +41,11 @@ import Testing
     #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/app.js"))
   }
 
+  @Test func commentLinesAreNotServed() {
+    let served = site(["app.js": "// Why.\n  // How.\nopen(\"https://a\")\n"]).files["app.js"]?.bytes
+    #expect(served == Array("\n\nopen(\"https://a\")\n".utf8))
+  }
+
   @Test func allFilesTogetherAreSmall() {
     #expect(SiteFiles.embedded.files.values.reduce(0) { $0 + $1.gzipped.count } < 250 << 10)
   }
