@@ -10,6 +10,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case parallelEncodes, cpuLimitFailures, largeFleets
   case crashNotices, diskNotices, billingClock, outageGrace
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles
+  case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -60,6 +61,12 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .announcementsAndDeletions: (5, "Announced episodes, and the deletion of titles")
     case .checkedDownloads: (5, "Download URLs that end with a take-down or a sign-out")
     case .restingProfiles: (5, "Profiles that lock again after a rest")
+    case .providerComparison: (5, "Refunds made at Stripe, and the regular comparison with Stripe")
+    case .chargeNotices: (5, "Notices before charges, imported prices, and withdrawals")
+    case .subscriptionSupport: (5, "Support's changes to subscriptions, and limits on promotions and trials")
+    case .taxDetails: (5, "Markets for regions, buyers' details, and evidence of the country")
+    case .morePaymentMethods: (5, "Link and SEPA debit")
+    case .accountEmails: (5, "Cancellation links, confirmations of erasures, and remembered bounces")
     }
   }
 

@@ -1,5 +1,13 @@
 // Renewals that are not paid: when they are retried, and what the customer is told.
 
+import Web
+
+/// What an invoice that is past due waits for.
+public enum PaymentRemedy: String, APIValue, CaseIterable, Sendable {
+  case retry, confirm
+  case newCard = "new_card"
+}
+
 extension Books {
   /// Days from each failed attempt to the next; after the last the subscription is paused. They count from the
   /// attempt, so an outage takes none of the grace period.
@@ -11,6 +19,19 @@ extension Books {
       $0.invoice == standing.subscription?.firstDocument && $0.cardID == standing.card?.id
         && FailureCode.hard.contains($0.failure ?? "")
     }
+  }
+
+  /// Whether a payment with the account's card was disputed after the customer last entered that card, or paid with it.
+  public var isCardDisputed: Bool {
+    guard let card = standing.card else { return false }
+    let own = payments.filter { $0.cardID == card.id && $0.state == .succeeded }
+    let consent = max(card.addedMilliseconds ?? 0, own.last { $0.returnURL != nil }?.beganMilliseconds ?? 0)
+    return own.contains { $0.isDisputed && ($0.disputedMilliseconds ?? $0.beganMilliseconds) >= consent }
+  }
+
+  public var remedy: PaymentRemedy {
+    guard standing.card != nil, !isCardDisputed else { return .newCard }
+    return hardDecline.map { $0.failure == FailureCode.needsAuthentication ? .confirm : .newCard } ?? .retry
   }
 
   /// Counts a scheduled attempt as failed.
@@ -43,11 +64,11 @@ extension Books {
 
   private func advice(for subscription: Subscription, retryDay: Day) -> String {
     let lastDay = retryDay + Self.retryDays.dropFirst(Int(subscription.failures)).reduce(0, +)
-    guard let hardDecline else { return "We will try again on \(retryDay)." }
-    let remedy =
-      hardDecline.failure == FailureCode.needsAuthentication
-      ? "Your bank wants you to confirm it. Please pay on your membership page"
-      : "We will not try this card again. Please add another card"
-    return "\(remedy) before \(lastDay)."
+    return switch remedy {
+    case .retry: "We will try again on \(retryDay)."
+    case .confirm: "Your bank wants you to confirm it. Please pay on your membership page before \(lastDay)."
+    case .newCard where standing.card == nil: "Please add another card before \(lastDay)."
+    case .newCard: "We will not try this card again. Please add another card before \(lastDay)."
+    }
   }
 }

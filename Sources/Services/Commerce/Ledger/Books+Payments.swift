@@ -1,6 +1,7 @@
 // Money comes and goes. At most one payment is pending, and only a pending payment or refund takes an outcome: so what
 // the provider says twice, or late, is booked once.
 
+import Base
 import Web
 
 /// What the provider knows of a payment or a refund.
@@ -16,6 +17,8 @@ public struct Outcome: Equatable, Sendable {
   public var fee: Fee?
   /// The e-mandate that a successful payment has registered or used.
   public var mandateID: String?
+  /// Whether the bank has the payment, so that it can no longer be cancelled.
+  public var isProcessing = false
 
   public init(_ state: Payment.State, id: String?, failure: String? = nil) {
     (self.state, self.id, self.failure) = (state, id, failure)
@@ -41,6 +44,22 @@ extension Books {
 
   /// The payment that is under way.
   public var pending: Int64? { payments.last?.state == .pending ? Int64(payments.count) : nil }
+
+  /// Whether that is a debit whose outcome takes days.
+  public var awaitsDebit: Bool { pending != nil && payments.last?.isProcessing == true }
+
+  /// The credit that no pending payment counts on.
+  func spareCredit(in currency: String) -> Int64 {
+    let reserved = payments[place: pending].map { $0.currency == currency ? max(0, $0.fromCredit) : 0 } ?? 0
+    return max(0, standing.credit[currency, default: 0] - reserved)
+  }
+
+  /// Adds credit at the company's cost, so that a customer never owes what they did not order.
+  mutating func giveAway(_ amount: Int64, forPayment place: Int64) {
+    guard amount > 0, let payment = payments[place: place] else { return }
+    payments[Int(place) - 1].goodwill = (payment.goodwill ?? 0) + amount
+    book("payment \(place)", in: payment.currency, (.goodwill, .credits, amount))
+  }
 
   func checkRoom() throws(Problem) {
     let since = nowMilliseconds - 86_400_000
@@ -77,11 +96,21 @@ extension Books {
     if toCharge(for: invoice) == 0 { return markPaid(place) }
     guard standing.card != nil else { return missed("The account has no card") }
     if returnURL == nil, let hardDecline { return missed(hardDecline.failureText) }
+    if returnURL == nil, isCardDisputed { return missed("An earlier payment was disputed") }
     charge(for: invoice, place: place, returnURL: returnURL)
   }
 
   mutating func charge(for invoice: Document, place: Int64?, returnURL: String?) {
+    payments.append(payment(for: invoice, place: place, returnURL: returnURL))
+  }
+
+  func payment(for invoice: Document, place: Int64?, returnURL: String?) -> Payment {
     var payment = Payment()
+    payment.method = standing.card?.kind ?? .card
+    // An older node would send the same idempotency key without it.
+    if policy.level.allows(.providerComparison) {
+      payment.period = ChargedPeriod(invoice, of: standing.order?.subscription ?? standing.subscription)
+    }
     (payment.invoice, payment.currency, payment.amount) = (place, invoice.currency, toCharge(for: invoice))
     (payment.fromCredit, payment.cardID) = (invoice.total - payment.amount, standing.card?.id ?? "")
     (payment.returnURL, payment.beganMilliseconds) = (returnURL, nowMilliseconds)
@@ -94,7 +123,7 @@ extension Books {
         payment.mandateLimit = min(2 * dearest, Currency.maxAmount)
       }
     }
-    payments.append(payment)
+    return payment
   }
 
   /// Books what has become of a payment.
@@ -108,10 +137,15 @@ extension Books {
     payment.providerID = outcome.id
     payment.actionURL = outcome.actionURL
     let isTooSmall = outcome.failure == FailureCode.tooSmall
-    if outcome.state == .succeeded || (isTooSmall && !standing.isErased), let order = standing.order,
+    if outcome.isProcessing, payment.method == .sepaDebit { payment.isProcessing = true }
+    let isDebit = payment.isProcessing == true
+    if outcome.state == .succeeded || isDebit || (isTooSmall && !standing.isErased), var order = standing.order,
       let invoice = order.invoice
     {
+      // The plan begins at once, and a debit that fails leaves it past due.
+      if isDebit { order.subscription.isUnpaid = true }
       fulfil(order)
+      standing.order = nil
       payment.invoice = issue(invoice)
     }
     payments[Int(place) - 1] = payment
@@ -121,7 +155,11 @@ extension Books {
     if outcome.state == .succeeded, let invoice = payment.invoice {
       markPaid(invoice, by: place)
       if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
-      if standing.isErased { beginRefund(payment.amount, of: place, why: "Refund after account deletion") }
+      if standing.isErased || payment.mustRefund == true {
+        beginRefund(payment.amount, of: place, why: standing.isErased ? "Refund after account deletion" : "Refund")
+      }
+    } else if isDebit {
+      missed(payment.failureText, payment: place)
     } else if isTooSmall, let invoice = payment.invoice {
       markPaid(invoice)
     } else if payment.returnURL != nil {
@@ -156,7 +194,8 @@ extension Books {
     let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
     let verb = isCarried ? "is settled with your next payment" : "was paid"
     let text = "\(Currency.text(document.total, in: document.currency)) \(verb): \(document.lines.first?.text ?? "")."
-    tell("invoice.paid", text, document: invoice, payment: place)
+    let renewal = nextRenewal
+    tell("invoice.paid", text, document: invoice, payment: place) { $0.renewal = renewal }
   }
 
   // MARK: Cards and gifts
@@ -164,14 +203,45 @@ extension Books {
   /// Takes the card that was given on the provider's page, if that is still the last one that it was sent to.
   public mutating func take(_ card: Card, of setupID: String) {
     guard standing.setupID == setupID else { return }
-    (standing.card, standing.setupID, standing.isCardWarned) = (card, nil, false)
+    (standing.card, standing.setupID, standing.isCardWarned) = (storable(card), nil, false)
+    standing.card?.addedMilliseconds = nowMilliseconds
+    standing.isCardAtProvider = nil
     tell("card.changed", "The account has a new card.")
+  }
+
+  /// The card as every node can charge it.
+  func storable(_ card: Card) -> Card? {
+    var stored = card
+    // An older node would confirm the same payment without the mandate.
+    if !policy.level.allows(.importedSubscriptions) { stored.needsMandate = nil }
+    return card.kind == .card || policy.level.allows(.morePaymentMethods) ? stored : nil
+  }
+
+  /// Takes the provider's present record of a card.
+  /// - Parameter current: nil if it was removed there.
+  public mutating func refreshCard(_ id: String, to current: Card?) {
+    guard let known = standing.card, known.id == id else { return }
+    guard var card = current else { return removeCard("It was removed at the payment provider.") }
+    card.needsMandate = known.needsMandate
+    card.mandateID = known.mandateID
+    card.addedMilliseconds = known.addedMilliseconds
+    standing.card = card
+    guard (card.lastDigits, card.year, card.month) != (known.lastDigits, known.year, known.month) else { return }
+    standing.isCardWarned = false
+    tell("card.changed", "The bank has reissued the card.")
+  }
+
+  private mutating func removeCard(_ why: String) {
+    standing.card = nil
+    standing.isCardAtProvider = nil
+    let renewal = nextRenewal
+    tell("card.removed", "The account has no card. \(why)") { $0.renewal = renewal }
   }
 
   /// Takes the provider's answer about an imported customer's saved card.
   public mutating func take(savedCard card: Card?, of customerID: String) {
     guard standing.customerWithSavedCard == customerID else { return }
-    standing.card = card
+    standing.card = card.flatMap(storable)
     standing.isCardAtProvider = nil
   }
 
@@ -207,12 +277,19 @@ extension Books {
     }
   }
 
-  mutating func beginRefund(_ amount: Int64, of place: Int64, why: String) {
-    guard let invoice = payments[place: place]?.invoice else { return }
+  /// What no credit note can take back any more is already the account's credit, and is paid out of that.
+  /// - Returns: the refund's number.
+  @discardableResult
+  mutating func beginRefund(_ amount: Int64, of place: Int64, why: String) -> Int64 {
+    let payment = payments[Int(place) - 1]
     var refund = Payment.Refund()
     refund.amount = amount
     payments[Int(place) - 1].refunds.append(refund)
-    correct(invoice, by: amount, why: why)
+    let corrected = min(amount, payment.invoice.map { uncredited(of: $0).total } ?? 0)
+    if let invoice = payment.invoice { correct(invoice, by: corrected, why: why) }
+    giveAway(amount - corrected - spareCredit(in: payment.currency), forPayment: place)
+    book("payment \(place)", in: payment.currency, (.credits, .receivables, amount - corrected))
+    return Int64(payment.refunds.count) + 1
   }
 
   /// What cannot go back to the card becomes credit: its credit note stands. A bank may send it back days later.
@@ -234,10 +311,21 @@ extension Books {
   }
 
   /// A dispute only goes forward, from open to lost to won, so what is heard of it may come in any order.
-  /// - Parameter fees: all that it has cost so far, oldest first. A fee that was returned is negative.
-  public mutating func take(_ dispute: Payment.Dispute, ofPayment place: Int64, amount: Int64, fees: [Fee]) {
-    guard var payment = payments[place: place], payment.state == .succeeded else { return }
+  public mutating func take(_ found: ProviderDispute, ofPayment place: Int64) {
+    guard var payment = payments[place: place], payment.state == .succeeded, let dispute = found.state else { return }
     let about = "payment \(place)"
+    let amount = found.amount
+    // A node of level 2 would drop the record of later fees, and they would be booked again.
+    let fees = policy.level.allows(.disputeFees) ? found.fees : Array(found.fees.prefix(1))
+    let began = min(nowMilliseconds, (found.milliseconds ?? nowMilliseconds) + Self.clockSkewMilliseconds)
+    payment.disputedMilliseconds = payment.disputedMilliseconds ?? began
+    if found.isFraud, payment.isFraud == nil {
+      payment.isFraud = true
+      let isSameNumber = found.fingerprint != nil && found.fingerprint == standing.card?.fingerprint
+      if let card = standing.card, card.id == payment.cardID || isSameNumber, (card.addedMilliseconds ?? 0) <= began {
+        removeCard("Its holder disputed a payment as fraud.")
+      }
+    }
     if payment.dispute == nil {
       payment.dispute = .open
       payment.disputedAmount = amount
@@ -276,5 +364,8 @@ extension Books {
     guard more > 0 else { return }
     payments[Int(place) - 1].reclaimed += more
     book("payment \(place)", in: payment.currency, (.credits, .disputes, more))
+    // The credit was spent. Only the customer can agree to pay that debt, with their next order.
+    let reserved = payments[place: pending]?.fromCredit ?? 0
+    if standing.credit[payment.currency, default: 0] < reserved { standing.mustEnd = "Its payment was charged back." }
   }
 }

@@ -1,8 +1,9 @@
 // Records the charges and refunds that a restored ledger lacks, because the old cluster made them after the backup.
 //
-// The provider knows a charge's amount and number, but not what it was for. So the account's possible next steps are
-// replayed at the time of the charge, until one asks for that amount. If none does, the money becomes credit, and the
-// next invoices use that up. Each charge keeps its payment number, which is its idempotency key at the provider.
+// A charge names its period (`ChargedPeriod`), unless it is an upgrade or was made by an earlier release. For those,
+// the account's possible next steps are replayed at the time of the charge, until one asks for that amount. If none
+// does, the money becomes credit, and the next invoices use that up. Each charge keeps its payment number, which is its
+// idempotency key at the provider.
 
 import Viewers
 
@@ -22,7 +23,7 @@ extension Books {
   /// Steps of the calendar that may lie between two charges.
   private static let maxSteps = 24
   /// The provider's clock may be behind, so a renewal at midnight may seem to be early.
-  private static let clockSkewMilliseconds: Int64 = 300_000
+  static let clockSkewMilliseconds: Int64 = 300_000
 
   /// Takes an account's transactions, oldest first. Taking one twice changes nothing.
   public mutating func reconcile(_ transaction: ProviderTransaction) -> Match {
@@ -39,6 +40,8 @@ extension Books {
     replay.nowMilliseconds = nowMilliseconds
     replay.delayMilliseconds = delayMilliseconds
     replay.standing.isErased = standing.isErased
+    replay.standing.instruction = standing.instruction
+    replay.policy = policy
     replay.standing.mustEnd = standing.mustEnd ?? replay.standing.mustEnd
     if standing.isErased { replay.standing.card = nil }
     self = replay
@@ -61,7 +64,7 @@ extension Books {
     }
     while payments.count + 1 < charge.payment { payments.append(failedPayment(before: charge)) }
     adoptCard(of: charge)
-    if charge.outcome.state == .succeeded { return record(successful: charge) }
+    if charge.outcome.state != .failed { return record(successful: charge) }
     if charge.outcome.failure != FailureCode.abandoned, let renewal = renewals().first(where: { $0.awaits(charge) }) {
       self = renewal
       take(charge.outcome, ofPayment: charge.payment)
@@ -99,7 +102,9 @@ extension Books {
   /// The customer may have added the card after the backup.
   private mutating func adoptCard(of charge: ProviderTransaction) {
     standing.customerID = charge.customerID ?? standing.customerID
-    guard let card = charge.card, card.id != standing.card?.id else { return }
+    guard let card = charge.card, card.id != standing.card?.id,
+      (standing.card?.addedMilliseconds ?? 0) <= charge.milliseconds + Self.clockSkewMilliseconds
+    else { return }
     standing.card = card
     standing.setupID = nil
     standing.isCardWarned = false
@@ -109,7 +114,8 @@ extension Books {
     var payer = self
     // The card may be gone from the provider, with its erased customer.
     payer.standing.card = standing.card ?? Card()
-    guard var match = (payer.renewals() + payer.purchases()).first(where: { $0.awaits(charge) }) else {
+    guard var match = charge.period?.replayed(charge, in: payer) ?? payer.guess(charge) else {
+      guard charge.outcome.state == .succeeded else { return .conflicting }
       credit(charge)
       return .credited
     }
@@ -139,6 +145,13 @@ extension Books {
   }
 
   // MARK: What a charge may have been for
+
+  private func guess(_ charge: ProviderTransaction) -> Books? {
+    // Earlier releases charged a higher price without notice.
+    var earlier = self
+    earlier.policy.priceNoticeDays = -36_500
+    return (renewals() + purchases() + earlier.renewals()).first { $0.awaits(charge) }
+  }
 
   private func awaits(_ charge: ProviderTransaction) -> Bool {
     pending == charge.payment && payments.last?.amount == charge.amount && payments.last?.currency == charge.currency
@@ -186,32 +199,35 @@ extension Books {
 
   // MARK: Refunds
 
+  /// Takes a refund that Marquee made. Unless the ledger had lost it, its customer is told of its outcome.
+  public mutating func take(own refund: ProviderTransaction) -> Match {
+    guard let number = refund.refund, payments[place: refund.payment]?.refunds[place: number] != nil else {
+      return reconcile(refund)
+    }
+    return reconcile(refund: number, refund)
+  }
+
   private mutating func reconcile(refund number: Int64, _ refund: ProviderTransaction) -> Match {
     guard let payment = payments[place: refund.payment], payment.state == .succeeded,
       payment.providerID == refund.chargeID, number > 0, number - Int64(payment.refunds.count) <= Self.maxGap
     else { return .conflicting }
     if let known = payment.refunds[place: number] {
-      guard known.amount == refund.amount else { return .conflicting }
+      guard known.amount == refund.amount, [nil, refund.outcome.id].contains(known.providerID) else {
+        return .conflicting
+      }
     } else {
-      guard payment.refunds.reduce(refund.amount, { $0 + $1.amount }) <= payment.amount else { return .conflicting }
-      addRefund(number, refund, invoice: payment.invoice)
+      let made = payment.refunds.filter { $0.state != .failed }
+      guard made.reduce(refund.amount, { $0 + $1.amount }) <= payment.amount else { return .conflicting }
+      addRefund(number, refund)
     }
     take(refund.outcome, ofRefund: number, of: refund.payment)
     return payments[place: refund.payment] == payment ? .known : .recorded
   }
 
-  private mutating func addRefund(_ number: Int64, _ refund: ProviderTransaction, invoice: Int64?) {
+  private mutating func addRefund(_ number: Int64, _ refund: ProviderTransaction) {
     let index = Int(refund.payment) - 1
-    var unused = Payment.Refund()
-    unused.state = .failed
-    while payments[index].refunds.count + 1 < number { payments[index].refunds.append(unused) }
-    var added = Payment.Refund()
-    added.amount = refund.amount
-    payments[index].refunds.append(added)
-    // What no credit note can take back any more is already the account's credit, and is paid out of that.
-    let corrected = min(refund.amount, invoice.map { uncredited(of: $0).total } ?? 0)
-    if let invoice { correct(invoice, by: corrected, why: "Refund") }
-    book("payment \(refund.payment)", in: payments[index].currency, (.credits, .receivables, refund.amount - corrected))
+    while payments[index].refunds.count + 1 < number { payments[index].refunds.append(.unused) }
+    beginRefund(refund.amount, of: refund.payment, why: "Refund")
     // Otherwise it could be approved a second time.
     let approved = adjustments.firstIndex {
       $0.state == .waiting && $0.payment == refund.payment && $0.amount == refund.amount

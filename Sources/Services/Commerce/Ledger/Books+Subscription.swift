@@ -13,7 +13,12 @@ extension Books {
   public var choices: [Listing] {
     guard let market else { return [] }
     let retired = ownPlanIDs.filter { id in !market.onSale.contains { $0.terms.id == id } }
-    return retired.compactMap { listing(of: $0, on: today) } + market.onSale.map { Listing(plan: $0, market: market) }
+    let listed =
+      retired.compactMap { listing(of: $0, on: today) } + market.onSale.map { Listing(plan: $0, market: market) }
+    guard !ownPlanIDs.isEmpty, let price = standing.subscription?.price, price.isFixed == true,
+      let own = price.listing(in: self, on: today)
+    else { return listed }
+    return listed.map { $0.plan.terms.id == price.planID ? own : $0 }
   }
 
   public func isOnSale(_ id: String) -> Bool { market?.onSale.contains { $0.terms.id == id } == true }
@@ -26,8 +31,8 @@ extension Books {
     return [subscription.terms.id, subscription.nextTerms?.id].compactMap(\.self)
   }
 
-  private func listing(of id: String, on day: Day) -> Listing? {
-    standing.country.flatMap { prices.listing(of: id, in: $0, on: day) }
+  func listing(of id: String, on day: Day) -> Listing? {
+    standing.place.flatMap { prices.listing(of: id, in: $0, on: day) }
   }
 
   /// The plan that a client means which knows only tiers, and so expects monthly prices.
@@ -50,18 +55,20 @@ extension Books {
     else { return try firstOrder(of: choice, with: promotion) }
     var order = Order()
     order.subscription = current
-    order.subscription.nextTerms = nil
+    order.subscription.renew(with: nil)
     guard planID != current.terms.id else { return order }
     // A customer who chooses another plan wants to go on.
     order.subscription.isEnding = false
     order.subscription.pauseMonths = 0
     if current.state == .trial, !choice.plan.terms.isFree {
       order.subscription.terms = choice.plan.terms
+      order.subscription.price = AgreedPrice(choice)
     } else if let listing = upgradeListing(of: choice, from: current) {
       order.subscription.terms = choice.plan.terms
+      order.subscription.price = AgreedPrice(choice)
       order.invoice = upgrade(&order.subscription, to: listing)
     } else {
-      order.subscription.nextTerms = choice.plan.terms
+      order.subscription.renew(with: choice)
     }
     return order
   }
@@ -69,15 +76,17 @@ extension Books {
   private func firstOrder(of choice: Listing, with promotion: Promotion?) throws(Problem) -> Order {
     if let promotion, standing.redeemed.contains(promotion.code) { throw .codeUsed }
     if let until = promotion?.until, until <= today { throw .noCode }
+    if promotion?.isEnded == true { throw .noCode }
     let before = standing.subscription
     let isTrialUnused = before == nil || before?.isTrialUnused == true
     let isFree = choice.plan.terms.isFree
     var order = Order()
     order.subscription.terms = choice.plan.terms
+    order.subscription.price = AgreedPrice(choice)
     // A customer who comes back early from a pause keeps the months of a promotion that are left.
     order.subscription.promotion = promotion ?? (before?.state == .paused ? before?.nextPromotion : nil)
     if isTrialUnused, isFree { order.subscription.isTrialUnused = true }
-    if isTrialUnused, !isFree, choice.market.trialDays > 0 {
+    if isTrialUnused, !isFree, choice.market.trialDays > 0, standing.isTrialDenied != true {
       order.subscription.state = .trial
       order.subscription.move(to: today + choice.market.trialDays)
     } else {
@@ -89,6 +98,8 @@ extension Books {
 
   /// Nil unless the change applies at once. A period keeps the prices and the currency that it began with.
   private func upgradeListing(of choice: Listing, from current: Subscription) -> Listing? {
+    // A debit takes days, and a granted period has no price.
+    guard standing.card?.kind != .sepaDebit, current.isGranted != true else { return nil }
     let day = current.isImported == true ? today : current.from
     guard let own = listing(of: current.terms.id, on: day) else { return nil }
     let then = own.market.plan(choice.plan.terms.id).map {
@@ -114,6 +125,14 @@ extension Books {
     guard pending == nil else { throw .paymentPending }
     guard standing.subscription?.state != .pastDue else { throw .pastDue }
     if let expectedTotal, expectedTotal != order.invoice?.total ?? 0 { throw .priceChanged }
+    if let invoice = order.invoice, invoice.total > 0, standing.isTrialDenied == true, documents.isEmpty,
+      expectedTotal == nil
+    {
+      throw .trialUsed
+    }
+    if standing.terms?.isFree != false, !order.subscription.terms.isFree, standing.region == nil, !regions.isEmpty {
+      throw .needsRegion
+    }
     try countWish()
     guard let invoice = order.invoice else {
       let beginsTrial = order.subscription.state == .trial && standing.subscription?.state != .trial
@@ -133,14 +152,20 @@ extension Books {
   mutating func fulfil(_ order: Order) {
     let before = standing.terms
     let next = order.subscription
+    let isFirst = standing.subscription == nil
     standing.subscription = next
+    standing.subscription?.remindedDay = nil
+    if !isFirst || standing.instruction != nil { RenewalInstruction.record(in: &self) }
     guard before?.isFree == false else {
+      Withdrawal.open(for: next, in: &self)
       if let code = next.promotion?.code, !standing.redeemed.contains(code) { standing.redeemed.append(code) }
       standing.subscription?.firstDocument = Int64(documents.count) + 1
       let how = next.state == .trial ? " as a trial" : ""
       let renewal = next.terms.isFree ? "" : " and renews on \(next.nextDay)"
       let type = before == nil ? "subscription.started" : "subscription.changed"
-      return tell(type, "\(next.terms.name) has started\(how)\(renewal).")
+      tell(type, "\(next.terms.name) has started\(how)\(renewal).")
+      if next.state == .trial { ChargeNotice.trialStarted.issue(in: &self) }
+      return
     }
     let later = next.nextTerms.map { " and changes to \($0.name) on \(next.nextDay)" } ?? ""
     tell("subscription.changed", "The plan is \(next.terms.name)\(later).")
@@ -155,7 +180,7 @@ extension Books {
 
   /// Moves a subscription into the period that begins on its next day.
   /// - Returns: the invoice for it; nil for a free plan.
-  private func nextPeriod(of subscription: inout Subscription, _ listing: Listing, why: String) -> Document? {
+  func nextPeriod(of subscription: inout Subscription, _ listing: Listing, why: String) -> Document? {
     let terms = listing.plan.terms
     let from = subscription.nextDay
     let until = from.adding(months: terms.interval.months, onDay: subscription.anchor)
@@ -163,6 +188,11 @@ extension Books {
     subscription.state = .active
     subscription.isImported = nil
     subscription.importedCurrency = nil
+    subscription.isImportedTrial = nil
+    subscription.isEndedByImport = nil
+    subscription.isGranted = nil
+    subscription.price = AgreedPrice(listing)
+    subscription.priceNotice = nil
     subscription.from = from
     subscription.until = until
     subscription.nextDay = until
@@ -179,7 +209,7 @@ extension Books {
       lines.append(Document.Line("\(discount) (\(promotion.code)\(part))", subscription.rate - listing.plan.price))
       why += ", with \(discount)"
     }
-    return invoice(lines, listing.market, from: from, until: until, why: why)
+    return invoice(lines, listing, from: from, until: until, why: why)
   }
 
   /// - Returns: nil where no paid day is left, or the plan costs no more.
@@ -195,18 +225,22 @@ extension Books {
     guard amount > 0 else { return nil }
     let rates = [subscription.rate, before].map { Currency.text($0, in: market.currency.code) }
     var invoice = invoice(
-      [Document.Line("Upgrade to \(subscription.terms.name), \(from) to \(until + -1)", amount)], market, from: from,
+      [Document.Line("Upgrade to \(subscription.terms.name), \(from) to \(until + -1)", amount)], listing, from: from,
       until: until, why: "The plan was upgraded: \(rates[0]) less \(rates[1]), for \(until - from) of \(days) days")
     invoice.share = Document.Share(of: subscription.rate - before, days: until - from, inDays: days)
     return invoice
   }
 
-  private func invoice(_ lines: [Document.Line], _ market: Market, from: Day, until: Day, why: String) -> Document {
+  private func invoice(_ lines: [Document.Line], _ listing: Listing, from: Day, until: Day, why: String) -> Document {
+    let market = listing.market
     var invoice = Document()
+    invoice.region = standing.region
     (invoice.seller, invoice.country, invoice.currency) = (market.seller, standing.country ?? "", market.currency.code)
     (invoice.lines, invoice.taxRule, invoice.from, invoice.until) = (lines, market.tax, from, until)
     (invoice.total, invoice.tax) = market.tax.on(lines.reduce(0) { $0 + $1.amount }, market.currency)
-    invoice.why = "\(why). The prices are those in effect since \(market.version)."
+    invoice.why =
+      listing.source == .priceBook
+      ? "\(why). The prices are those in effect since \(market.version)." : "\(why). The price was agreed earlier."
     return invoice
   }
 
@@ -220,14 +254,17 @@ extension Books {
     }
     guard (subscription.isEnding, subscription.pauseMonths) != (isEnding, pauseMonths) else { return }
     // No paid day is left to wait for.
-    if isEnding, [.paused, .pastDue].contains(subscription.state) || subscription.terms.isFree { return try endNow() }
+    if isEnding, !awaitsDebit, [.paused, .pastDue].contains(subscription.state) || subscription.terms.isFree {
+      return try endNow()
+    }
     guard !subscription.terms.isFree else { throw .freePlan }
-    guard subscription.state != .pastDue else { throw .pastDue }
-    guard subscription.isLive else { throw .notSubscribed }
+    guard subscription.state != .pastDue || isEnding else { throw .pastDue }
+    guard subscription.isLive, isEnding || standing.mustEnd == nil else { throw .notSubscribed }
     // Whatever it has asked for, it can cancel.
     if !isEnding { try countWish() }
     (subscription.isEnding, subscription.pauseMonths) = (isEnding, pauseMonths)
     standing.subscription = subscription
+    RenewalInstruction.record(in: &self)
     let verb = isEnding ? "ends" : pauseMonths > 0 ? "pauses" : "renews"
     tell("subscription.changed", "The subscription \(verb) on \(subscription.nextDay).") {
       if isEnding { $0.lastDay = subscription.nextDay + -1 }
@@ -250,9 +287,10 @@ extension Books {
       book("document \(documents.count)", in: invoice.currency, (.receivables, .credits, unused))
     }
     end("It was cancelled.")
+    RenewalInstruction.record(in: &self)
   }
 
-  private mutating func end(_ why: String) {
+  mutating func end(_ why: String) {
     if standing.subscription?.state == .pastDue { waiveUnpaid() }
     standing.subscription?.state = .cancelled
     standing.subscription?.isUnpaid = false
@@ -269,12 +307,17 @@ extension Books {
   public mutating func erase() {
     guard !standing.isErased else { return }
     (standing.isErased, standing.card, standing.setupID) = (true, nil, nil)
+    standing.ipCountry = nil
     standing.mustEnd = "The account was deleted."
+    RenewalInstruction.record(in: &self)
   }
 
   // MARK: Time
 
-  var cardWarning: Day? { standing.isCardWarned || standing.terms?.isFree != false ? nil : standing.card?.lastMonth }
+  var cardWarning: Day? {
+    guard !standing.isCardWarned, standing.terms?.isFree == false, standing.card?.kind == .card else { return nil }
+    return standing.card?.lastMonth
+  }
 
   /// Whether a renewal is due that must wait for an imported customer's saved card.
   public var awaitsSavedCard: Bool {
@@ -284,6 +327,7 @@ extension Books {
 
   /// Does the next thing that is due, if there is one. After an outage it is asked again and again.
   public mutating func catchUp() {
+    if pending == nil || awaitsDebit, standing.mustEnd == nil { ChargeNotice.issueDue(in: &self) }
     guard pending == nil else { return }
     let (why, today) = (standing.mustEnd, dueDay)
     standing.mustEnd = nil
@@ -320,8 +364,8 @@ extension Books {
     // Nobody pays for the days of an outage on which he could not watch.
     if before.state == .paused, next.nextDay < dueDay { next.move(to: today) }
     if let resumedDay, next.nextDay < resumedDay { next.move(to: resumedDay) }
-    guard let listing = listing(of: (next.nextTerms ?? next.terms).id, on: next.nextDay) else { return nil }
-    next.nextTerms = nil
+    guard let listing = RenewalPrice(of: next, in: self)?.listing else { return nil }
+    next.renew(with: nil)
     next.promotion = before.nextPromotion
     let why = before.state == .trial ? "The trial ended" : "The subscription renewed"
     var order = Order()
@@ -337,6 +381,19 @@ extension Books {
     return invoice?.total ?? 0
   }
 
+  /// Nil unless the subscription's next step is a renewal with an invoice.
+  public var nextRenewal: UpcomingRenewal? {
+    guard let subscription = standing.subscription, subscription.renewsNext, standing.mustEnd == nil,
+      let order = renewal(of: subscription), let invoice = order.invoice
+    else { return nil }
+    var renewal = UpcomingRenewal()
+    renewal.terms = order.subscription.terms
+    renewal.day = invoice.from
+    renewal.total = invoice.total
+    renewal.currency = invoice.currency
+    return renewal
+  }
+
   private mutating func renew(_ before: Subscription) {
     guard let order = renewal(of: before) else { return end("The plan is no longer sold in this country.") }
     var next = order.subscription
@@ -348,6 +405,7 @@ extension Books {
       if next.terms != before.terms { tell("subscription.changed", "The plan is \(next.terms.name).") }
       return
     }
+    if before.isGranted == true { Withdrawal.open(for: next, in: &self) }
     _ = issue(invoice)
     collect(returnURL: nil)
   }
@@ -355,10 +413,16 @@ extension Books {
 
 extension Subscription {
   /// What is left of it for the next period; a trial uses none.
-  fileprivate var nextPromotion: Promotion? {
+  var nextPromotion: Promotion? {
     var left = promotion
     if state != .trial { left?.months -= periodMonths }
     return (left?.months ?? 0) <= 0 ? nil : left
+  }
+
+  /// - Parameter listing: nil for the plan that it has.
+  mutating func renew(with listing: Listing?) {
+    nextTerms = listing?.plan.terms
+    nextPrice = listing.map(AgreedPrice.init)
   }
 
   /// It renews on that day, and on that day of each month from then on.

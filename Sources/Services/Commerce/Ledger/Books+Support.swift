@@ -19,14 +19,17 @@ extension Books {
     let (market, isDays) = (try requireMarket(), asked.kind == .moreDays)
     var adjustment = asked
     (adjustment.day, adjustment.currency) = (today, payments[place: asked.payment]?.currency ?? market.currency.code)
+    if asked.kind == .grant {
+      adjustment.value = try SupportChange.value(of: asked.planID ?? "", days: asked.amount, in: self)
+    }
     var after = self
     try after.carryOut(adjustment)
     let lately = adjustments.filter {
       $0.state == .done && $0.reviewer == nil && ($0.kind == .moreDays) == isDays && adjustment.day - $0.day < 30
     }
-    if lately.reduce(asked.amount, { $0 + $1.amount }) <= (isDays ? Self.maxDaysAlone : market.approvalAbove),
-      adjustment.currency == market.currency.code
-    {
+    let total = (lately + [adjustment]).reduce(0) { $0 + ($1.value ?? $1.amount) }
+    let isWithinLimit = total <= (isDays ? Self.maxDaysAlone : market.approvalAbove)
+    if !asked.kind.hasAmount || (isWithinLimit && adjustment.currency == market.currency.code) {
       (self, adjustment.state) = (after, .done)
     }
     adjustments.append(adjustment)
@@ -47,17 +50,18 @@ extension Books {
     adjustments[Int(place) - 1] = adjustment
   }
 
-  /// What can still go back to the card of a payment.
+  /// What can still go back to the card of a payment. That includes what has become credit, until it is spent.
   public func refundable(of place: Int64) -> Int64 {
-    guard let payment = payments[place: place], payment.state == .succeeded, !payment.isDisputed,
-      let invoice = payment.invoice
-    else { return 0 }
-    return min(payment.refunds.reduce(payment.amount) { $0 - $1.amount }, uncredited(of: invoice).total)
+    guard let payment = payments[place: place], payment.state == .succeeded, !payment.isDisputed else { return 0 }
+    let invoiced = payment.invoice.map { uncredited(of: $0).total } ?? 0
+    let left = payment.refunds.reduce(payment.amount) { $0 - $1.amount }
+    return max(0, min(left, invoiced + spareCredit(in: payment.currency)))
   }
 
   private mutating func carryOut(_ adjustment: Adjustment) throws(Problem) {
     let amount = adjustment.amount
-    if adjustment.kind != .moreDays, let step = Currency(adjustment.currency)?.step, amount % step != 0 {
+    if [.refund, .credit].contains(adjustment.kind), let step = Currency(adjustment.currency)?.step, amount % step != 0
+    {
       throw .cannotAdjust("An amount in \(adjustment.currency) must be a multiple of \(step) minor units.")
     }
     switch adjustment.kind {
@@ -75,12 +79,18 @@ extension Books {
       }
       book("goodwill \(adjustment.id)", in: adjustment.currency, (.goodwill, .credits, amount))
       tell("credit.granted", "\(Currency.text(amount, in: adjustment.currency)) was credited.")
+    case .cancel: try setEnding(true, pauseMonths: 0)
+    case .cancelNow: try endNow()
+    case .resume: try SupportChange.resume(in: &self)
+    case .changePlan: try SupportChange.changePlan(to: adjustment.planID ?? "", in: &self)
+    case .grant: try SupportChange.grant(adjustment.planID ?? "", days: amount, in: &self)
     case .moreDays:
       guard pending == nil else { throw .paymentPending }
       guard let subscription = standing.subscription, [.trial, .active].contains(subscription.state) else {
         throw .notSubscribed
       }
       standing.subscription?.move(to: subscription.nextDay + amount)
+      RenewalInstruction.record(in: &self)
       tell("subscription.extended", "The subscription has \(amount) more days, until \(subscription.nextDay + amount).")
     }
   }

@@ -15,6 +15,7 @@ public struct Books {
   public var newEntries: [Entry] = []
   public var newEvents: [Event] = []
   public var prices: PriceBook
+  public var policy = BillingPolicy()
   /// Since 1970.
   public var nowMilliseconds: Int64
   /// What is due on a day is done so long after its beginning.
@@ -32,10 +33,13 @@ public struct Books {
 
   /// Nil where its country is not known, or has no prices.
   public var market: Market? {
-    standing.country.flatMap { prices.market($0, atMilliseconds: nowMilliseconds + aheadMilliseconds) }
+    standing.place.flatMap { prices.market($0, atMilliseconds: nowMilliseconds + aheadMilliseconds) }
   }
 
   public var countriesOnSale: [String] { prices.countriesOnSale(atMilliseconds: nowMilliseconds + aheadMilliseconds) }
+
+  /// The regions of its country that have a market of their own.
+  public var regions: [String] { standing.country.flatMap { market?.regions[$0] } ?? [] }
 
   public var today: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds, in: market?.zone) }
 
@@ -49,13 +53,14 @@ public struct Books {
   /// When `catchUp` has something to do next; milliseconds since 1970.
   public var nextMoment: Int64? {
     guard let subscription = standing.subscription, subscription.state != .cancelled else { return nil }
-    return min(subscription.nextDay, cardWarning ?? subscription.nextDay).start(in: market?.zone) - aheadMilliseconds
-      + delayMilliseconds
+    let day = [cardWarning, ChargeNotice.nextDay(in: self)].compactMap(\.self).reduce(subscription.nextDay, min)
+    return day.start(in: market?.zone) - aheadMilliseconds + delayMilliseconds
   }
 
   /// Only while it has no subscription, and none on its way.
   public mutating func move(to country: String?) {
     guard pending == nil, standing.subscription?.state ?? .cancelled == .cancelled else { return }
+    if let country, let old = standing.country, country != old { standing.region = nil }
     standing.country = country ?? standing.country
   }
 
@@ -116,8 +121,13 @@ public struct Books {
     var document = draft
     document.day = today
     document.seriesSuffix = seriesSuffix
+    if document.corrects == nil, policy.level.allows(.taxDetails) {
+      document.cardCountry = standing.card?.country
+      document.ipCountry = standing.ipCountry
+    }
     documents.append(document)
-    let (place, sign): (Int64, Int64) = (Int64(documents.count), document.corrects == nil ? 1 : -1)
+    let place = Int64(documents.count)
+    let sign = document.sign
     let (about, net) = ("document \(place)", sign * (document.total - document.tax))
     book(about, in: document.currency, (.receivables, .deferred, net), (.receivables, .tax, sign * document.tax))
     // Days that are past keep their statements: what was earned on them is booked from today on.

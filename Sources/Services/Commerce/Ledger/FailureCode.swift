@@ -7,8 +7,10 @@ public enum FailureCode {
   public static let providerError = "provider_error"
   /// The amount is below the provider's minimum. It is added to the next invoice's payment.
   public static let tooSmall = "amount_too_small"
-  /// The customer and their cards were deleted at the provider.
+  /// The card or its customer was deleted at the provider.
   public static let cardRemoved = "card_removed"
+  /// The bank advises against another attempt.
+  public static let doNotRetry = "do_not_try_again"
   public static let needsAuthentication = "authentication_required"
 
   /// These would tell somebody who tries stolen cards which of them are known.
@@ -19,10 +21,10 @@ public enum FailureCode {
 
   /// Hard declines, which must not be retried without the customer
   /// (docs.stripe.com/billing/revenue-recovery/smart-retries).
-  static let hard: Set = [
-    needsAuthentication, cardRemoved, "do_not_try_again", "highest_risk_level", "incorrect_number", "lost_card",
+  public static let hard: Set = [
+    needsAuthentication, cardRemoved, doNotRetry, "highest_risk_level", "incorrect_number", "lost_card",
     "pickup_card", "revocation_of_all_authorizations", "revocation_of_authorization", "stolen_card",
-    "transaction_not_allowed",
+    "transaction_not_allowed", "stop_payment_order", "account_closed", "debit_not_authorized", "no_account",
   ]
 }
 

@@ -45,7 +45,7 @@ public struct Market {
   public let currency: Currency
   let zone: TimeZone
   let seller: Seller
-  public let tax: Tax
+  public fileprivate(set) var tax: Tax
   let trialDays: Int64
   /// What support may give an account within 30 days without a second pair of eyes.
   let approvalAbove: Int64
@@ -55,6 +55,8 @@ public struct Market {
   let plans: [PricedPlan]
   /// Those that a new customer can choose.
   fileprivate(set) var onSale: [PricedPlan]
+  /// By country, the regions that have a market in its version.
+  fileprivate(set) var regions: [String: [String]] = [:]
 
   func plan(_ id: String) -> PricedPlan? { plans.first { $0.terms.id == id } }
 
@@ -77,17 +79,31 @@ public struct Market {
     self.tax = tax
     plans = try list.priced(by: value["prices"], in: currency)
     onSale = plans.filter { !list.retiredIDs.contains($0.terms.id) }
-    let dearestMonth = (plans.map(\.yearlyPrice).max() ?? 0) / 12
+    let largestPayment = tax.on(plans.map(\.price).max() ?? 0, currency).total
     trialDays = try value.optional("trial_days")?.integer(in: 0...90) ?? 0
     approvalAbove =
-      try value.optional("approval_above")?.integer(in: 0...Currency.maxAmount) ?? dearestMonth
+      try value.optional("approval_above")?.integer(in: 0...Currency.maxAmount) ?? largestPayment
   }
 }
 
 /// A plan, and the market whose currency, tax and seller go with its price.
 public struct Listing {
+  enum Source { case priceBook, agreed, imported }
+
   public let plan: PricedPlan
   public let market: Market
+  var source = Source.priceBook
+
+  public var isOwnPrice: Bool { source == .imported }
+
+  /// With tax.
+  var total: Int64 { market.tax.on(plan.price, market.currency).total }
+
+  func repriced(_ price: Int64, isTaxIncluded: Bool, source: Source) -> Listing {
+    var market = market
+    market.tax.isIncluded = isTaxIncluded
+    return Listing(plan: PricedPlan(plan.terms, price: price), market: market, source: source)
+  }
 }
 
 public struct PriceBook {
@@ -96,7 +112,7 @@ public struct PriceBook {
     /// Whether it took effect when it was published, even where its day had not begun.
     public var isImmediate = false
     let planList: PlanList
-    /// By country.
+    /// By country, such as `US`, and by region, such as `US-NY`.
     fileprivate var markets: [String: Market] = [:]
     /// In the book's order.
     private(set) var listed: [(countries: [String], market: Market)] = []
@@ -122,15 +138,32 @@ public struct PriceBook {
       for item in try value["markets"].items(max: 300) {
         let market = try Market(item.object(of: names), sellers: sellers, list: planList, version: from)
         for country in try item["countries"].items(max: 300)
-        where markets.updateValue(market, forKey: try country.country()) != nil {
+        where markets.updateValue(market, forKey: try country.place()) != nil {
           throw country.refused("This country is listed twice.")
         }
         listed.append((try item["countries"].texts(max: 300), market))
       }
+      try linkRegions(value["markets"])
       if planList.isOwn, markets.values.allSatisfy(\.onSale.isEmpty) {
         throw value["markets"].refused("Nothing would be on sale. Give a plan a price in at least one country.")
       }
     }
+
+    private mutating func linkRegions(_ value: RequestValue) throws(Problem) {
+      var regions: [String: [String]] = [:]
+      for place in markets.keys.sorted() where place.count > 2 {
+        let country = String(place.prefix(2))
+        guard markets[country]?.currency == markets[place]?.currency else {
+          throw value.refused("\(place) needs a market for the rest of \(country), in the same currency.")
+        }
+        regions[country, default: []].append(String(place.dropFirst(3)))
+      }
+      for place in markets.keys { markets[place]?.regions = regions }
+    }
+
+    public var hasRegions: Bool { markets.keys.contains { $0.count > 2 } }
+
+    fileprivate func market(_ place: String) -> Market? { markets[place] ?? markets[String(place.prefix(2))] }
 
     /// Subscribers have agreed to an interval, so a plan keeps its own.
     public func checkIntervals(against book: PriceBook) throws(Problem) {
@@ -160,7 +193,7 @@ public struct PriceBook {
     self.versions = versions.sorted { $0.from < $1.from }
     var seen: Set<String> = []
     listedCountries = self.versions.reversed().flatMap { $0.listed.flatMap(\.countries) }.filter {
-      seen.insert($0).inserted
+      $0.count == 2 && seen.insert($0).inserted
     }
   }
 
@@ -168,7 +201,7 @@ public struct PriceBook {
   func market(_ country: String, atMilliseconds moment: Int64) -> Market? {
     for index in versions.indices.reversed() {
       let version = versions[index]
-      guard var market = version.markets[country], version.isInEffect(atMilliseconds: moment, in: market.zone) else {
+      guard var market = version.market(country), version.isInEffect(atMilliseconds: moment, in: market.zone) else {
         continue
       }
       let isClosed = versions[(index + 1)...].contains {
@@ -181,10 +214,11 @@ public struct PriceBook {
   }
 
   /// What a subscriber pays for a plan on a day, whether or not it is still on sale.
-  func listing(of id: String, in country: String, on day: Day) -> Listing? {
+  /// - Parameter currency: leaves out the versions that have another.
+  func listing(of id: String, in country: String, on day: Day, currency: String? = nil) -> Listing? {
     let listings = versions.lazy.compactMap { version in
-      version.markets[country].flatMap { market in market.plan(id).map { Listing(plan: $0, market: market) } }
-    }
+      version.market(country).flatMap { market in market.plan(id).map { Listing(plan: $0, market: market) } }
+    }.filter { currency == nil || $0.market.currency.code == currency }
     guard let last = listings.last(where: { $0.market.version <= day }) else { return listings.first }
     guard let current = market(country, on: day), current.currency == last.market.currency else { return last }
     return Listing(plan: last.plan, market: current)
@@ -207,7 +241,7 @@ public struct PriceBook {
   }
 
   func market(_ country: String, on day: Day) -> Market? {
-    versions.last { $0.from <= day && $0.markets[country] != nil }?.markets[country]
+    versions.last { $0.from <= day && $0.market(country) != nil }?.market(country)
   }
 
   /// The most that is given away at once: two years of the dearest plan. Nil for a currency without a price.
@@ -224,6 +258,27 @@ extension RequestValue {
   public func day() throws(Problem) -> Day {
     guard let day = Day(.string(try text())) else { throw refused("Expected a date, such as 2026-12-26.") }
     return day
+  }
+
+  /// The part of an ISO 3166-2 code that follows the country.
+  public func region() throws(Problem) -> String {
+    guard let code = json.string?.uppercased(), Self.isRegion(code[...]) else {
+      throw refused("Expected the code of a state or province, such as NY.")
+    }
+    return code
+  }
+
+  private static func isRegion(_ code: Substring) -> Bool {
+    (1...3).contains(code.count) && code.allSatisfy { $0.isASCII && ($0.isUppercase || $0.isNumber) }
+  }
+
+  fileprivate func place() throws(Problem) -> String {
+    let parts = try text().split(separator: "-", omittingEmptySubsequences: false)
+    guard parts.count == 2 else { return try country() }
+    guard Countries.codes.contains(String(parts[0])), Self.isRegion(parts[1]) else {
+      throw refused("Expected a country or a region of ISO 3166, such as US or US-NY.")
+    }
+    return try text()
   }
 
   fileprivate func taxRate() throws(Problem) -> TaxRate {

@@ -37,6 +37,10 @@ public struct Document: StoredObject, Sendable {
   public var day = Day()
   public var seller = Seller()
   public var country = "", currency = ""
+  /// Within the country, such as `NY`.
+  public var region: String?
+  /// Evidence of the country: that of the payment method's bank, and of the IP address at the last order.
+  public var cardCountry: String?, ipCountry: String?
   /// They sum to the total, or to the total without tax where prices are so.
   public var lines: [Line] = []
   public var taxRule = Tax()
@@ -46,6 +50,8 @@ public struct Document: StoredObject, Sendable {
   var share: Share?
   public var why = ""
 
+  /// -1 for a credit note.
+  public var sign: Int64 { corrects == nil ? 1 : -1 }
   /// What is numbered without gaps.
   public var series: String { "\(seller.id)-\(day.year)" + (seriesSuffix.map { "-\($0)" } ?? "") }
   /// `EU-2026-000042`.
@@ -61,6 +67,9 @@ public struct Document: StoredObject, Sendable {
     member("day", &day)
     member("seller", &seller)
     member("country", &country)
+    member("region", &region)
+    member("card_country", &cardCountry)
+    member("ip_country", &ipCountry)
     member("currency", &currency)
     member("lines", &lines)
     member("tax_rule", &taxRule)
@@ -82,12 +91,22 @@ public struct Payment: StoredObject, Sendable {
     public var state = State.pending
     public var amount: Int64 = 0
     public var providerID: String?
+    /// True if it was made at the provider.
+    public var isExternal: Bool?
+
+    /// Uses up a number under which nothing was refunded.
+    static var unused: Refund {
+      var refund = Refund()
+      refund.state = .failed
+      return refund
+    }
 
     public init() {}
     public mutating func list(_ member: inout Members) {
       member("state", &state)
       member("amount", &amount)
       member("provider_id", &providerID)
+      member("is_external", &isExternal)
     }
   }
 
@@ -116,6 +135,18 @@ public struct Payment: StoredObject, Sendable {
   var disputedAmount: Int64 = 0, reclaimed: Int64 = 0
   /// The dispute's fees that are booked. Feature level 2 books the first fee without recording it here.
   var disputeFees: Int64?
+  /// When the dispute began, since 1970.
+  var disputedMilliseconds: Int64?
+  /// True if the cardholder has denied making it.
+  var isFraud: Bool?
+  public var method = Card.Kind.card
+  public var period: ChargedPeriod?
+  /// True once the bank has accepted a debit, whose outcome takes days.
+  public var isProcessing: Bool?
+  /// True if the customer has withdrawn meanwhile.
+  var mustRefund: Bool?
+  /// What the company has borne because the account's credit did not cover a refund or a recovered charge.
+  var goodwill: Int64?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -137,6 +168,13 @@ public struct Payment: StoredObject, Sendable {
     member("disputed_amount", &disputedAmount)
     member("reclaimed", &reclaimed)
     member("dispute_fees", &disputeFees)
+    member("disputed_ms", &disputedMilliseconds)
+    member("is_fraud", &isFraud)
+    member("method", &method)
+    member("period", &period)
+    member("is_processing", &isProcessing)
+    member("must_refund", &mustRefund)
+    member("goodwill", &goodwill)
   }
 }
 
@@ -145,6 +183,12 @@ public struct Adjustment: StoredObject, Sendable {
   public enum Kind: String, StoredValue, APIValue, CaseIterable, Sendable {
     case refund, credit
     case moreDays = "extension"
+    case cancel, resume, grant
+    case cancelNow = "cancel_now"
+    case changePlan = "change_plan"
+
+    /// Whether it gives money or days away, and so counts towards the approval limit.
+    public var hasAmount: Bool { [.refund, .credit, .moreDays, .grant].contains(self) }
   }
   public enum State: String, StoredValue, Sendable { case waiting, done, rejected }
 
@@ -152,8 +196,12 @@ public struct Adjustment: StoredObject, Sendable {
   public var id = ""
   public var kind = Kind.credit
   public var state = State.waiting
-  /// Minor units; days of an extension.
+  /// Minor units; days of an extension or a grant.
   public var amount: Int64 = 0
+  /// The plan that is granted, or changed to.
+  public var planID: String?
+  /// What a grant is worth, in minor units.
+  var value: Int64?
   /// The one that is refunded.
   public var payment: Int64?
   public var currency = ""
@@ -170,6 +218,8 @@ public struct Adjustment: StoredObject, Sendable {
     member("payment", &payment)
     member("currency", &currency)
     member("day", &day)
+    member("plan_id", &planID)
+    member("value", &value)
     member("reason", &reason)
     member("author", &author)
     member("reviewer", &reviewer)
@@ -201,6 +251,8 @@ public struct Event: StoredObject, Sendable {
   var document: Int64?, payment: Int64?
   /// True if it was recorded after a restore, for something that the old cluster did.
   public var isReconciled: Bool?
+  /// In a notice or a receipt.
+  public var renewal: UpcomingRenewal?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -220,29 +272,7 @@ public struct Event: StoredObject, Sendable {
     member("document", &document)
     member("payment", &payment)
     member("is_reconciled", &isReconciled)
-  }
-}
-
-/// As far as anybody here knows one: its number is the provider's secret.
-public struct Card: StoredObject, Sendable {
-  public var id = "", brand = "", lastDigits = ""
-  public var year: Int64 = 0, month: Int64 = 0
-  /// True if it pays without its holder only under an e-mandate.
-  public var needsMandate: Bool?
-  var mandateID: String?
-
-  /// The first day of its last month.
-  var lastMonth: Day { Day(year: min(max(1970, year), 9999), month: min(max(1, month), 12)) }
-
-  public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("brand", &brand)
-    member("last_digits", &lastDigits)
-    member("year", &year)
-    member("month", &month)
-    member("needs_mandate", &needsMandate)
-    member("mandate_id", &mandateID)
+    member("renewal", &renewal)
   }
 }
 
@@ -252,12 +282,18 @@ public struct Promotion: StoredObject, Sendable {
   public var percent: Int64 = 0, months: Int64 = 0
   /// The first day on which it is taken no more.
   public var until: Day?
+  /// How many accounts may use it.
+  public var maxUses: Int64?
+  /// True once staff have ended it.
+  public var isEnded: Bool?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
     member("code", &code)
     member("percent", &percent)
     member("months", &months)
+    member("max_uses", &maxUses)
+    member("is_ended", &isEnded)
     member("until", &until)
   }
 }

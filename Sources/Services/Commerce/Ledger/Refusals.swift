@@ -24,6 +24,14 @@ extension Problem {
   static let notSubscribed = Problem(409, "not-subscribed", "The account has no active subscription")
   static let priceChanged = Problem(
     409, "price-changed", "The price has changed", "Get the current offer with GET /api/v1/billing.")
+  static let cannotWithdraw = Problem(
+    409, "withdrawal", "The account cannot withdraw",
+    "The period has ended, or it has withdrawn within the last year. Cancel instead, or ask support.")
+  public static let trialUsed = Problem(
+    409, "trial-used", "This card has already had a trial",
+    "Get the offer without a trial from GET /api/v1/billing, and send its total as expected_total.")
+  static let needsRegion = Problem(
+    422, "no-region", "The tax depends on the state or province", "Set region with PUT /api/v1/billing/details.")
   static let tooManyOrders = Problem(
     429, "orders", "Too many payments or changes for one account", "Try again tomorrow, or ask support.",
     retryAfterSeconds: 3600)

@@ -19,6 +19,15 @@ public struct Subscription: StoredObject, Sendable {
   public internal(set) var isImported: Bool?
   /// The currency of `rate` in such a period, which has no invoice to name it.
   var importedCurrency: String?
+  var isImportedTrial: Bool?
+  var isEndedByImport: Bool?
+  /// True while its period is a gift from support.
+  public internal(set) var isGranted: Bool?
+  /// The prices of `terms` and `nextTerms`.
+  var price: AgreedPrice?, nextPrice: AgreedPrice?
+  var priceNotice: PriceNotice?
+  /// The day of the last renewal that the customer was reminded of.
+  var remindedDay: Day?
   /// True on a free plan, if the account has had no other.
   var isTrialUnused: Bool?
   /// The day of the month on which it renews, where the month has it.
@@ -62,6 +71,11 @@ public struct Subscription: StoredObject, Sendable {
   /// After an upgrade this may differ from its plan's interval, which begins with the next period.
   var periodMonths: Int64 { Day.months(inPeriodOf: until - from) }
 
+  /// Whether `nextDay` brings a new period.
+  var renewsNext: Bool {
+    !isEnding && pauseMonths == 0 && (state == .trial || state == .active || (state == .paused && !isUnpaid))
+  }
+
   /// Whether its people may watch.
   public var isLive: Bool { [.trial, .active, .pastDue].contains(state) }
 
@@ -75,6 +89,13 @@ public struct Subscription: StoredObject, Sendable {
     member("is_imported", &isImported)
     member("imported_currency", &importedCurrency)
     member("is_trial_unused", &isTrialUnused)
+    member("is_imported_trial", &isImportedTrial)
+    member("is_ended_by_import", &isEndedByImport)
+    member("is_granted", &isGranted)
+    member("price", &price)
+    member("next_price", &nextPrice)
+    member("price_notice", &priceNotice)
+    member("reminded_day", &remindedDay)
     member("anchor", &anchor)
     member("from", &from)
     member("until", &until)
@@ -105,7 +126,17 @@ public struct Order: StoredObject, Sendable {
 public struct Standing: StoredObject, Sendable {
   /// Whose prices and calendar it has.
   public var country: String?
+  /// Within the country, such as `NY`.
+  public var region: String?
+  /// That of the IP address at its last order.
+  public var ipCountry: String?
   public var subscription: Subscription?
+  public var instruction: RenewalInstruction?
+  var withdrawal: Withdrawal?
+  /// True if its card has had a trial on another account.
+  public var isTrialDenied: Bool?
+  /// The provider's own subscriptions that are known to be for other products.
+  public var otherSubscriptions: [String]?
   /// The pending payment's.
   var order: Order?
   /// By currency; below zero what was too little to charge, and goes with the next invoice.
@@ -117,7 +148,7 @@ public struct Standing: StoredObject, Sendable {
   /// The provider's names for it, and for the page on which it was last asked for a card.
   public var customerID: String?, setupID: String?
   public var card: Card?
-  /// True until the provider has been asked for the saved card of an imported customer.
+  /// True while its card is one that an imported customer has saved, or has yet to be looked up.
   var isCardAtProvider: Bool?
   var isCardWarned = false
   /// Why the subscription has to end as soon as no payment is pending.
@@ -132,6 +163,9 @@ public struct Standing: StoredObject, Sendable {
   var wishes: Int64 = 0
   /// How many it has.
   public var entries: Int64 = 0, events: Int64 = 0
+
+  /// As a price book names it: `DE`, or `US-NY`.
+  var place: String? { country.map { country in region.map { "\(country)-\($0)" } ?? country } }
 
   /// What its people may watch.
   public var terms: PlanTerms? { subscription?.isLive == true ? subscription?.terms : nil }
@@ -157,6 +191,12 @@ public struct Standing: StoredObject, Sendable {
   public mutating func list(_ member: inout Members) {
     member("country", &country)
     member("subscription", &subscription)
+    member("region", &region)
+    member("ip_country", &ipCountry)
+    member("instruction", &instruction)
+    member("withdrawal", &withdrawal)
+    member("is_trial_denied", &isTrialDenied)
+    member("other_subscriptions", &otherSubscriptions)
     member("order", &order)
     member("credit", &credit)
     member("redeemed", &redeemed)

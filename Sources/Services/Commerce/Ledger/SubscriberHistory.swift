@@ -14,16 +14,17 @@ public struct SubscriberHistory {
   public init(events: [Event], documents: [Document]) {
     for (index, event) in events.enumerated() {
       month = max(month, event.day.monthNumber)
+      let wasOnFreePlan = index > 0 && events[index - 1].interval == .free
       if event.plan == nil {
         move(to: nil)
-      } else if event.interval == .free {
+      } else if event.interval == .free || event.type == "subscription.granted" {
         move(to: .free)
       } else if let price = event.importedNetPrice {
         move(to: .subscribers, isImported: true)
         setRate(price * 12 / (event.interval ?? .month).months, in: event.currency ?? "")
       } else if event.type == "invoice.paid", let invoice = documents[place: event.document] {
         pay(invoice)
-      } else if event.type == "subscription.started" || (status == .free && event.type == "subscription.changed") {
+      } else if event.type == "subscription.started" || (wasOnFreePlan && event.type == "subscription.changed") {
         // A purchase is invoiced at once, and a trial on a later day.
         let next = events.dropFirst(index + 1).first
         if next?.type != "invoice.issued" || next?.day != event.day { move(to: .trials) }

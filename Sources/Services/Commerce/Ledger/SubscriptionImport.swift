@@ -1,107 +1,121 @@
-// A subscription that another system has sold. Its paid days were that system's revenue, so nothing is booked for them.
+// Starts or corrects a subscription that another system has sold. Its paid days were that system's revenue, so nothing
+// is booked for them.
 
+import Base
 import Viewers
-import Web
 
 public struct SubscriptionImport {
-  private static let maxDaysAhead: Int64 = 3660
+  private let terms: ImportedTerms
+  /// What `apply` has left undone.
+  public private(set) var warnings: [String] = []
 
-  private let country: String
-  private let listing: Listing
-  private let customerID: String?
-  private let isEnding: Bool
-  /// The first day that is not paid for. Nil for a free plan.
-  private let renewalDay: Day?
+  private var row: ImportedSubscription { terms.row }
 
-  /// - Throws: if the price book could not renew it.
-  public init(_ imported: ImportedSubscription, prices: PriceBook, nowMilliseconds: Int64) throws(Problem) {
-    guard let country = imported.country else {
-      throw .badRequest("A customer with a plan needs a country, which decides the price.", pointer: "/country")
-    }
-    guard let market = prices.market(country, atMilliseconds: nowMilliseconds), !market.onSale.isEmpty else {
-      throw .badRequest("No plan is on sale in \(country). Add that country to the price book.", pointer: "/country")
-    }
-    let today = Day(atMilliseconds: nowMilliseconds, in: market.zone)
-    let name = imported.plan.lowercased()
-    let named = market.plan(name) ?? market.plans.first { $0.terms.name.lowercased() == name }
-    guard let named else {
-      let known = market.plans.map(\.terms.id).joined(separator: ", ")
-      throw .badRequest("The plan has no price in \(country). Use one of: \(known).", pointer: "/plan")
-    }
-    self.country = country
-    isEnding = imported.isEnding
-    listing = Listing(plan: named, market: market)
-    customerID = try Self.checked(customerID: imported.customerID)
-    renewalDay = named.terms.isFree ? nil : try Self.lastDay(imported.paidUntil, today: today) + 1
-  }
+  public init(_ terms: ImportedTerms) { self.terms = terms }
 
-  private static func lastDay(_ text: String?, today: Day) throws(Problem) -> Day {
-    guard let day = Day(text.json), day - today <= maxDaysAhead else {
-      throw .badRequest(
-        "A paid plan needs a paid-until date within the next ten years, such as \(today + 30).", pointer: "/paid_until")
-    }
-    return day
-  }
-
-  private static func checked(customerID: String?) throws(Problem) -> String? {
-    guard let id = customerID else { return nil }
-    let isPlain = id.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
-    guard id.hasPrefix("cus_"), (5...255).contains(id.utf8.count), isPlain else {
-      throw .badRequest("Expected a Stripe customer ID, such as cus_NffrFeUfNV2Hib.", pointer: "/stripe_customer")
-    }
-    return id
-  }
-
-  public func apply(to books: inout Books) -> ImportedSubscription.Result {
+  public mutating func apply(to books: inout Books) -> ImportedSubscription.Result {
     guard !books.standing.isErased, books.pending == nil else { return .unchanged }
-    if let known = books.standing.subscription {
-      guard known.isImported == true, known.state == .active else { return .unchanged }
-      linkCustomer(to: &books.standing)
-      return extend(known, in: &books)
+    let known = books.standing.subscription
+    if let known, known.isImported == true, known.state == .active {
+      linkCustomer(in: &books)
+      update(known, in: &books)
+      return books.standing.subscription == known ? .unchanged : .extended
     }
-    books.standing.country = country
-    linkCustomer(to: &books.standing)
-    let until = renewalDay ?? books.today.adding(months: 1, onDay: books.today.ofMonth)
-    guard until >= books.today, !isEnding || renewalDay != nil else { return .expired }
+    let mayRestart = known?.isEndedByImport == true && row.options.trustsFile && isCorrectable(books)
+    guard known == nil || mayRestart else { return .unchanged }
+    books.standing.country = row.country ?? books.standing.country
+    linkCustomer(in: &books)
+    guard let listing = terms.listing else { return .unchanged }
+    let until = end(in: books)
+    guard until >= books.today, !row.isEnding || terms.renewalDay != nil else { return .expired }
+    start(listing, until: until, isEnding: row.isEnding, event: "subscription.started", in: &books)
+    return .adopted
+  }
+
+  private func end(in books: Books) -> Day {
+    terms.renewalDay ?? books.today.adding(months: 1, onDay: books.today.ofMonth)
+  }
+
+  private func start(_ listing: Listing, until: Day, isEnding: Bool, event: String, in books: inout Books) {
     var subscription = Subscription()
     subscription.state = .active
     subscription.terms = listing.plan.terms
     subscription.rate = listing.plan.price
+    subscription.price = AgreedPrice(listing)
     subscription.isImported = true
+    subscription.isImportedTrial = row.isTrial ? true : nil
     subscription.importedCurrency = listing.market.currency.code
-    subscription.isEnding = isEnding
+    subscription.setEndingByImport(isEnding)
     subscription.firstDocument = Int64(books.documents.count) + 1
     subscription.setPeriod(months: listing.plan.terms.interval.months, until: until)
     books.standing.subscription = subscription
-    let renewal = renewalDay.map { " and \(isEnding ? "ends" : "renews") on \($0)" } ?? ""
-    books.tell("subscription.started", "\(listing.plan.terms.name) was imported\(renewal).") {
+    books.standing.country = row.country
+    let renewal = terms.renewalDay.map { " and \(isEnding ? "ends" : "renews") on \($0)" } ?? ""
+    books.tell(event, "\(listing.plan.terms.name) was imported\(renewal).") {
       let charge = listing.market.tax.on(listing.plan.price, listing.market.currency)
       $0.importedNetPrice = charge.total - charge.tax
       $0.currency = listing.market.currency.code
     }
-    return .adopted
   }
 
-  /// The other system may have renewed or cancelled it since an earlier import.
-  private func extend(_ known: Subscription, in books: inout Books) -> ImportedSubscription.Result {
-    guard let renewalDay, !known.terms.isFree else { return .unchanged }
-    if renewalDay > known.nextDay {
-      books.standing.subscription?.setPeriod(months: known.periodMonths, until: renewalDay)
-      books.tell("subscription.extended", "An import has moved the renewal to \(renewalDay).")
+  /// False once the customer or support has changed the subscription.
+  private func isCorrectable(_ books: Books) -> Bool {
+    guard books.policy.level.allows(.chargeNotices), books.standing.instruction == nil, books.documents.isEmpty,
+      let known = books.standing.subscription
+    else { return false }
+    return known.nextTerms == nil && known.pauseMonths == 0 && (!known.isEnding || known.isEndedByImport == true)
+  }
+
+  /// A later date or a cancellation always applies, since the other system may have run on.
+  private mutating func update(_ known: Subscription, in books: inout Books) {
+    if let listing = terms.listing, correct(known, to: listing, in: &books) { return }
+    guard !known.terms.isFree else { return }
+    if let day = terms.renewalDay, day > known.nextDay {
+      books.standing.subscription?.setPeriod(months: known.periodMonths, until: day)
+      books.tell("subscription.extended", "An import has moved the renewal to \(day).")
     }
-    if isEnding, !known.isEnding {
-      books.standing.subscription?.isEnding = true
+    if row.isEnding, !known.isEnding {
+      books.standing.subscription?.setEndingByImport(true)
       books.tell("subscription.changed", "An import has cancelled the renewal.")
     }
-    return books.standing.subscription == known ? .unchanged : .extended
   }
 
-  private func linkCustomer(to standing: inout Standing) {
-    guard let customerID, standing.card == nil, standing.setupID == nil, standing.customerID != customerID else {
-      return
+  /// - Returns: whether the row has replaced the subscription.
+  private mutating func correct(_ known: Subscription, to listing: Listing, in books: inout Books) -> Bool {
+    let hasOtherTerms =
+      listing.plan.terms.id != known.terms.id || row.country != books.standing.country
+      || (row.amount != nil && listing.plan.price != known.rate)
+    // An outdated export looks like these two.
+    let isSooner = terms.renewalDay.map { $0 < known.nextDay } ?? false
+    let resumes = known.isEnding && !row.isEnding
+    guard hasOtherTerms || isSooner || resumes else { return false }
+    guard isCorrectable(books) else {
+      warnings.append("The customer or support has changed the subscription since its import. That change stays.")
+      return false
     }
-    standing.customerID = customerID
+    let isTrusted = row.options.trustsFile
+    if resumes, !isTrusted {
+      warnings.append("An earlier import cancelled the renewal. If this file is right, pass --trust-file.")
+    } else if !hasOtherTerms, !isTrusted {
+      warnings.append("An earlier import has a later renewal. If this file is right, pass --trust-file.")
+    }
+    guard hasOtherTerms || isTrusted else { return false }
+    let until = end(in: books)
+    let isEnding = row.isEnding || until < books.today || (resumes && !isTrusted)
+    start(listing, until: until, isEnding: isEnding, event: "subscription.extended", in: &books)
+    return true
+  }
+
+  /// A card that the customer has entered here stays.
+  private func linkCustomer(in books: inout Books) {
+    var standing = books.standing
+    guard let id = row.customerID, standing.setupID == nil, standing.card == nil || standing.isCardAtProvider == true
+    else { return }
+    standing.customerID = id
     standing.isCardAtProvider = true
+    standing.card = terms.card.flatMap(books.storable)
+    if !terms.otherSubscriptions.isEmpty { standing.otherSubscriptions = terms.otherSubscriptions }
+    books.standing = standing
   }
 }
 
@@ -110,5 +124,10 @@ extension Subscription {
     move(to: day)
     from = day.adding(months: -months, onDay: anchor)
     until = day
+  }
+
+  fileprivate mutating func setEndingByImport(_ ends: Bool) {
+    isEnding = ends
+    isEndedByImport = ends ? true : nil
   }
 }

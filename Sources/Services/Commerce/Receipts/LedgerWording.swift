@@ -20,11 +20,13 @@ public struct LedgerWording {
   }
 
   func reason(_ text: String) -> String {
-    let form = /(.+?)(?:, with (\d+)% off)?\. The prices are those in effect since ([\d-]{10})\./
+    let form =
+      /(.+?)(?:, with (\d+)% off)?\. The price(?:s are those in effect since ([\d-]{10})| was agreed earlier)\./
     guard let match = text.wholeMatch(of: form) else { return text }
     var words = cause(String(match.1))
     if let percent = match.2 { words = t("{0}, with {1}% off", words, String(percent)) }
-    return t("{0}. The prices are those in effect since {1}.", words, String(match.3))
+    guard let day = match.3 else { return t("{0}. The price was agreed earlier.", words) }
+    return t("{0}. The prices are those in effect since {1}.", words, String(day))
   }
 
   private func cause(_ text: String) -> String {

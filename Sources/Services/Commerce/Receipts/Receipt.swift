@@ -26,7 +26,8 @@ public struct Receipt: Sendable {
   ///   - email: the buyer's, which is kept apart from the document; nil once the person is erased.
   /// - Returns: nil where there is no such document, or it has no number yet.
   public init?(
-    of place: Int64, in books: Books, account: UUID, email: String?, identity: Identity = Identity(),
+    of place: Int64, in books: Books, account: UUID, email: String?, details: Buyer = .blank,
+    identity: Identity = Identity(),
     t: Translator = Brand().translator(for: nil)
   ) {
     guard let document = books.documents[place: place], let number = document.number else { return nil }
@@ -38,7 +39,9 @@ public struct Receipt: Sendable {
     self.number = number
     title = document.corrects == nil ? t("Invoice") : t("Credit note")
     seller = [document.seller.name, document.seller.address, t("Tax ID {0}", document.seller.taxID)]
-    buyer = [email, t("Account {0}", "\(account)"), t("Country: {0}", document.country)].compactMap(\.self)
+    let country = document.country + (document.region.map { "-\($0)" } ?? "")
+    let personal = [details.name, details.address, details.taxID.map { t("Tax ID {0}", $0) }, email]
+    buyer = personal.compactMap(\.self) + [t("Account {0}", "\(account)"), t("Country: {0}", country)]
     let corrected = books.documents[place: document.corrects]?.number
     facts = [t("Issued {0}", "\(document.day)"), corrected.map { t("Corrects {0}", $0) }].compactMap(\.self)
     rows = document.lines.map { Row(text: wording.line($0.text), amount: text($0.amount)) }
@@ -57,7 +60,7 @@ public struct Receipt: Sendable {
             text: paid.fromCredit > 0 ? t("Paid from credit") : t("Previous balance"),
             amount: text(abs(paid.fromCredit))))
       }
-      rows.append(Row(text: t("Paid by card"), amount: text(paid.amount)))
+      rows.append(Row(text: paid.method == .card ? t("Paid by card") : t("Paid"), amount: text(paid.amount)))
     }
     notes = document.corrects == nil ? [wording.reason(document.why)] : []
   }

@@ -20,11 +20,28 @@ public protocol PlanSeller: AnyObject {
 
   /// Reads one row. Nil if the account has never subscribed.
   func subscription(of account: UUID) async throws -> SubscriptionSummary?
-  /// Says what `adopt` would do for an account that has never subscribed, and changes nothing.
+  /// Nil unless the account has a paid subscription that renews.
+  func nextCharge(of account: UUID) async throws -> NextCharge?
+  /// The path of a page that cancels the subscription without a password. It works only while the account has this
+  /// email address.
+  func cancellationPath(for account: UUID, email: String) -> String?
+  /// Works out how to continue a subscription that another system has sold, and changes nothing.
   /// - Throws: a `Problem` whose detail names the cause and the remedy.
-  func check(_ imported: ImportedSubscription) async throws -> ImportedSubscription.Result
-  /// Continues a subscription that another system has sold. It charges nothing, and can be repeated.
-  func adopt(_ imported: ImportedSubscription, for account: UUID) async throws -> ImportedSubscription.Result
+  func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport
+}
+
+public struct NextCharge: Equatable, Sendable {
+  public let terms: PlanTerms
+  /// With tax, such as `EUR 6.99`.
+  public let amount: String
+  /// Such as `2027-04-01`.
+  public let day: String
+
+  public init(terms: PlanTerms, amount: String, day: String) {
+    self.terms = terms
+    self.amount = amount
+    self.day = day
+  }
 }
 
 public struct PlanOffers: Equatable, Sendable {
@@ -60,32 +77,4 @@ public struct SubscriptionSummary: Sendable {
   public var customerID: String?
 
   public init() {}
-}
-
-public struct ImportedSubscription: Sendable {
-  public enum Result: String, Sendable, APIValue, CaseIterable {
-    case adopted
-    /// An earlier import had an earlier paid-until date, or was not cancelled.
-    case extended
-    /// The account has or had a subscription, which stays as it is.
-    case unchanged
-    /// The paid-until date has passed. The account gets no plan, and is not charged.
-    case expired
-  }
-
-  /// A plan's ID or name, in any case. It may be retired.
-  public var plan: String
-  public var country: String?
-  /// The last paid day, such as `2027-03-31`. A free plan needs none.
-  public var paidUntil: String?
-  public var customerID: String?
-  /// Whether it was cancelled, and so ends after its paid days.
-  public var isEnding = false
-
-  public init(plan: String, country: String?, paidUntil: String?, customerID: String?) {
-    self.plan = plan
-    self.country = country
-    self.paidUntil = paidUntil
-    self.customerID = customerID
-  }
 }

@@ -1,0 +1,15 @@
+// What the cluster's settings and its feature level decide for every account.
+
+import Base
+
+public struct BillingPolicy {
+  public var level = FeatureLevel.newest
+  /// How long the notice of a higher price must have been out before that price is charged.
+  public var priceNoticeDays: Int64 = 14
+  /// 0 if customers cannot withdraw by themselves.
+  public var withdrawalDays: Int64 = 14
+  /// Without email, a notice is out as soon as it is an event.
+  public var sendsEmail = false
+
+  public init() {}
+}

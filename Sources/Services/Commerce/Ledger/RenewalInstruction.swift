@@ -1,0 +1,71 @@
+// What a customer or support last decided about the next renewal. The payment provider keeps a copy, so a ledger that
+// has gone back in time still honours a cancellation, a pause or a change of plan.
+
+import Base
+
+public struct RenewalInstruction: StoredObject, Sendable {
+  /// Since 1970.
+  public private(set) var milliseconds: Int64 = 0
+  /// Nil if it must not renew.
+  private var planID: String?
+  /// It must not renew before this day.
+  private var day: Day?
+
+  public var renews: Bool { planID != nil }
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("at_ms", &milliseconds)
+    member("plan_id", &planID)
+    member("day", &day)
+  }
+
+  static func record(in books: inout Books) {
+    guard books.policy.level.allows(.providerComparison), let subscription = books.standing.subscription else { return }
+    var instruction = RenewalInstruction()
+    instruction.milliseconds = max(books.nowMilliseconds, (books.standing.instruction?.milliseconds ?? 0) + 1)
+    if subscription.state != .cancelled, !subscription.isEnding, books.standing.mustEnd == nil {
+      instruction.planID = (subscription.nextTerms ?? subscription.terms).id
+      instruction.day = subscription.nextDay.adding(months: subscription.pauseMonths, onDay: subscription.anchor)
+    }
+    books.standing.instruction = instruction
+  }
+
+  /// Takes over a cancellation from the end of a backup that was restored to an earlier second.
+  public static func adoptCancellation(from later: Standing, in books: inout Books) {
+    guard let subscription = later.subscription, subscription.isEnding || subscription.state == .cancelled,
+      later.events > books.standing.events
+    else { return }
+    var instruction = RenewalInstruction()
+    // Imports and earlier releases record none.
+    instruction.milliseconds = later.instruction?.milliseconds ?? 1
+    instruction.apply(to: &books)
+  }
+
+  public func isNewer(than books: Books) -> Bool { milliseconds > (books.standing.instruction?.milliseconds ?? 0) }
+
+  /// It never undoes a cancellation, or brings a renewal forward.
+  public func apply(to books: inout Books) {
+    books.standing.instruction = self
+    if planID == nil { books.standing.order?.subscription.isEnding = true }
+    guard var subscription = books.standing.subscription, subscription.state != .cancelled else { return }
+    if let planID, let day, let terms = books.listing(of: planID, on: day)?.plan.terms {
+      if planID != (subscription.nextTerms ?? subscription.terms).id {
+        subscription.nextTerms = planID == subscription.terms.id ? nil : terms
+        subscription.nextPrice = nil
+      }
+      let planned = subscription.nextDay.adding(months: subscription.pauseMonths, onDay: subscription.anchor)
+      if day > planned, !subscription.isUnpaid {
+        subscription.pauseMonths = 0
+        subscription.move(to: day)
+      }
+    } else {
+      subscription.isEnding = true
+      if subscription.state == .pastDue, books.pending == nil { books.standing.mustEnd = "It was cancelled." }
+    }
+    guard subscription != books.standing.subscription else { return }
+    books.standing.subscription = subscription
+    let verb = subscription.isEnding ? "ends" : "renews"
+    books.tell("subscription.changed", "A lost change was recovered: it \(verb) on \(subscription.nextDay).")
+  }
+}

@@ -1,0 +1,61 @@
+// A customer's right to undo a new subscription, and to get back all that they have paid for it.
+
+import Base
+import Web
+
+public struct Withdrawal: StoredObject, Sendable {
+  /// Otherwise one could watch for free for ever. Support can still cancel and refund.
+  private static let daysBetween: Int64 = 365
+
+  private var lastDay = Day()
+  private var firstDocument: Int64 = 1
+  private var usedDay: Day?
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("last_day", &lastDay)
+    member("first_document", &firstDocument)
+    member("used_day", &usedDay)
+  }
+
+  /// The days that a new subscription would have; 0 if none.
+  public static func offeredDays(in books: Books) -> Int64 {
+    let wasUsed = books.standing.withdrawal?.usedDay.map { books.today - $0 < daysBetween } ?? false
+    return books.policy.level.allows(.chargeNotices) && !wasUsed ? books.policy.withdrawalDays : 0
+  }
+
+  /// Nil if the account cannot withdraw.
+  public static func lastDay(in books: Books) -> Day? {
+    books.standing.withdrawal.flatMap { $0.usedDay == nil && books.today <= $0.lastDay ? $0.lastDay : nil }
+  }
+
+  /// With a trial, the days count from the first payment.
+  static func open(for subscription: Subscription, in books: inout Books) {
+    let days = offeredDays(in: books)
+    guard days > 0, !subscription.terms.isFree else { return }
+    var withdrawal = Withdrawal()
+    withdrawal.lastDay = (subscription.state == .trial ? subscription.nextDay : books.today) + days
+    withdrawal.firstDocument = Int64(books.documents.count) + 1
+    books.standing.withdrawal = withdrawal
+  }
+
+  public static func exercise(in books: inout Books) throws(Problem) {
+    let isOver = books.standing.terms == nil || books.standing.mustEnd != nil
+    if books.standing.withdrawal?.usedDay == books.today, isOver { return }
+    guard var withdrawal = books.standing.withdrawal, lastDay(in: books) != nil else { throw .cannotWithdraw }
+    withdrawal.usedDay = books.today
+    books.standing.withdrawal = withdrawal
+    books.tell("subscription.withdrawn", "The customer withdrew from the contract.")
+    if books.awaitsDebit {
+      books.payments[books.payments.count - 1].mustRefund = true
+      books.standing.mustEnd = "It was cancelled."
+      try books.setEnding(true, pauseMonths: 0)
+    } else {
+      try books.endNow()
+    }
+    for (place, payment) in zip(Int64(1)..., books.payments) where (payment.invoice ?? 0) >= withdrawal.firstDocument {
+      let amount = books.refundable(of: place)
+      if amount > 0 { books.beginRefund(amount, of: place, why: "Refund") }
+    }
+  }
+}
