@@ -38,11 +38,7 @@ public struct Dispute: Sendable {
   /// Nil where the payment is not one of ours.
   public var reference: Reference?
   public var paymentID: String
-  /// Nil while the bank only asks, and has taken nothing.
-  public var state: Payment.Dispute?
-  public var amount: Int64
-  /// Oldest first.
-  public var fees: [Fee]
+  public var details: ProviderDispute
 }
 
 /// A page on which a customer gives a card.
@@ -56,11 +52,13 @@ public struct CardSetup: Sendable {
 public protocol PaymentProvider: AnyObject {
   /// What it signs its webhooks with.
   var webhookSecret: [UInt8] { get }
-  /// With its cards; may be asked again.
+  /// Nil if its records are in the cluster itself, and so go back in time with the ledger.
+  var records: (any ProviderRecords)? { get }
+  /// With its cards, unless something else may use it. It may be asked again.
   func removeCustomer(_ id: String) async throws(ProviderFailure)
   /// Makes a new customer if the account has none, or the provider does not know the one that it has.
   func beginSetup(
-    for account: UUID, customer: String?, currency: String, returnURL: String
+    for account: UUID, customer: String?, currency: String, methods: [Card.Kind], returnURL: String
   ) async throws(ProviderFailure) -> CardSetup
   /// Nil while none was given there.
   func card(ofSetup id: String) async throws(ProviderFailure) -> Card?

@@ -8,7 +8,7 @@ extension Stripe {
   private static let declines: Set = [
     "authentication_required", "card_decline_rate_limit_exceeded", "card_declined", "expired_card",
     "payment_intent_authentication_failure", "payment_intent_payment_attempt_failed",
-    "payment_method_provider_decline",
+    "payment_method_provider_decline", "account_closed", "debit_not_authorized", "insufficient_funds", "no_account",
   ]
   /// A `card_error` that is the company's fault: it uses a test key with real cards.
   private static let wrongMode = "test_mode_live_card"
@@ -17,6 +17,10 @@ extension Stripe {
   static func failure(_ error: JSON?, id: String?) -> Outcome {
     let code = code(of: error)
     if mandateErrors.contains(code) { return Outcome(.failed, id: id, failure: FailureCode.needsAuthentication) }
+    if isCardRemoved(error) { return Outcome(.failed, id: id, failure: FailureCode.cardRemoved) }
+    if error?["advice_code"]?.string == FailureCode.doNotRetry, !FailureCode.hard.contains(code) {
+      return Outcome(.failed, id: id, failure: FailureCode.doNotRetry)
+    }
     let isDecline = error?["type"] == "card_error" || declines.contains(error?["code"]?.string ?? "")
     if (isDecline && code != wrongMode) || code == FailureCode.tooSmall {
       return Outcome(.failed, id: id, failure: code)
@@ -32,6 +36,11 @@ extension Stripe {
 
   static func describe(_ error: JSON?) -> String {
     "Stripe returned \(code(of: error)): \(error?["message"]?.string?.prefix(200) ?? "")"
+  }
+
+  /// Stripe has no code for it. A card that is unknown altogether means that the key is another account's.
+  private static func isCardRemoved(_ error: JSON?) -> Bool {
+    error?["type"] == "invalid_request_error" && error?["message"]?.string?.contains("detached from a Customer") == true
   }
 
   static func isCustomerMissing(_ error: JSON?) -> Bool {

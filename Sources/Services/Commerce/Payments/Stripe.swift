@@ -17,14 +17,17 @@ public final class Stripe: PaymentProvider {
   private static let lastingErrors = [400, 402, 404, 500]
 
   public let webhookSecret: [UInt8]
-  let client: StripeClient
+  private let client: StripeClient
+
+  private var reader: StripeRecords { StripeRecords(client: client) }
+  public var records: (any ProviderRecords)? { reader }
 
   /// - Parameters:
   ///   - url: `https://api.stripe.com`.
   ///   - fetch: its own, so that no payment waits behind a file that is copied.
-  public init(url: String, key: String, webhookSecret: [UInt8], fetch: any Fetch, clock: any Clock) {
+  public init(url: String, key: String, webhookSecret: [UInt8], fetch: any Fetch, world: World) {
     self.webhookSecret = webhookSecret
-    client = StripeClient(url: url, key: key, fetch: fetch, clock: clock)
+    client = StripeClient(url: url, key: key, fetch: fetch, world: world)
   }
 
   // MARK: Customers and cards
@@ -36,16 +39,21 @@ public final class Stripe: PaymentProvider {
   }
 
   public func removeCustomer(_ id: String) async throws(ProviderFailure) {
+    // An imported customer may also pay for other products.
+    guard let customer = try await reader.customer(id), customer.account != nil, customer.subscriptions.isEmpty else {
+      return
+    }
     _ = try await client.ask(.delete, "customers/\(id.percentEncoded)", bearing: [404])
   }
 
   public func beginSetup(
-    for account: UUID, customer known: String?, currency: String, returnURL: String
+    for account: UUID, customer known: String?, currency: String, methods: [Card.Kind], returnURL: String
   ) async throws(ProviderFailure) -> CardSetup {
-    let fields: Fields = [
-      ("mode", "setup"), ("currency", currency.lowercased()), ("payment_method_types[]", "card"),
+    var fields: Fields = [
+      ("mode", "setup"), ("currency", currency.lowercased()),
       ("success_url", returnURL), ("cancel_url", returnURL), ("metadata[account]", "\(account)"),
     ]
+    fields += Self.fields(for: methods)
     if let known {
       let session = try await client.ask(
         .post, "checkout/sessions", fields + [("customer", known)], bearing: [400, 404])
@@ -71,26 +79,34 @@ public final class Stripe: PaymentProvider {
 
   /// The default card, or else the newest.
   public func savedCard(of customer: String) async throws(ProviderFailure) -> Card? {
-    let found = try await client.ask(.get, "customers/\(customer.percentEncoded)", bearing: [400, 404])
-    if let error = found["error"] {
-      if error["code"] == "resource_missing", !Self.existsInLiveMode(error) { return nil }
-      throw ProviderFailure(Self.describe(error))
-    }
-    guard found["deleted"] != true else { return nil }
-    let preferred = found["invoice_settings"]?["default_payment_method"]?.string ?? found["default_source"]?.string
-    let list = try await client.ask(
-      .get, "customers/\(customer.percentEncoded)/payment_methods", [("type", "card"), ("limit", "100")])
-    guard let methods = list["data"]?.array else { throw ProviderFailure("Stripe's response is not a list") }
-    return try Self.card(ofMethod: methods.first { $0["id"]?.string == preferred } ?? methods.first)
+    guard let found = try await reader.customer(customer) else { return nil }
+    if let card = found.card { return card }
+    return try await reader.newestCard(of: customer)
   }
 
+  /// Nil for a type that Marquee cannot charge.
   static func card(ofMethod method: JSON?) throws(ProviderFailure) -> Card? {
-    guard let method, let details = method["card"] else { return nil }
+    guard let method, let kind = Card.Kind(rawValue: method["type"]?.string ?? "card"),
+      let details = method[kind.rawValue]
+    else { return nil }
     var card = Card()
-    (card.id, card.brand, card.lastDigits) = try (method.text("id"), details.text("brand"), details.text("last4"))
-    (card.year, card.month) = try (details.amount("exp_year"), details.amount("exp_month"))
-    if details["country"] == "IN" { card.needsMandate = true }
+    card.kind = kind
+    card.id = try method.text("id")
+    card.brand = kind == .card ? try details.text("brand") : kind.rawValue
+    card.lastDigits = kind == .link ? "" : try details.text("last4")
+    card.country = try? details.text("country")
+    card.fingerprint = try? details.text("fingerprint")
+    guard kind == .card else { return card }
+    card.year = try details.amount("exp_year")
+    card.month = try details.amount("exp_month")
+    if card.country == "IN" { card.needsMandate = true }
     return card
+  }
+
+  /// Link can only be offered together with cards.
+  private static func fields(for methods: [Card.Kind]) -> Fields {
+    let types = Card.Kind.allCases.filter { methods.contains($0) || ($0 == .card && methods.contains(.link)) }
+    return types.map { ("payment_method_types[]", $0.rawValue) }
   }
 
   // MARK: Payments
@@ -98,13 +114,14 @@ public final class Stripe: PaymentProvider {
   public func charge(_ payment: Payment, _ reference: Reference, customer: String) async throws(ProviderFailure)
     -> Outcome
   {
-    let fields: Fields = [
+    var fields: Fields = [
       ("amount", "\(Self.stripeAmount(payment.amount, in: payment.currency))"),
       ("currency", payment.currency.lowercased()), ("customer", customer), ("payment_method", payment.cardID),
-      ("payment_method_types[]", "card"),
-      // Otherwise its fee is known only later.
-      ("capture_method", "automatic"), ("metadata[reference]", "\(reference)"),
     ]
+    fields += Self.fields(for: [payment.method])
+    // Otherwise its fee is known only later.
+    fields += [("capture_method", "automatic"), ("metadata[reference]", "\(reference)")]
+    if let period = payment.period { fields.append(("metadata[period]", period.json.text)) }
     // Nodes of feature level 2 create and confirm at once, under the same key. Stripe serves only the first to use it.
     let answer = try await client.ask(
       .post, "payment_intents", fields, once: "\(reference)", bearing: Self.lastingErrors)
@@ -171,6 +188,7 @@ public final class Stripe: PaymentProvider {
     case "requires_confirmation": return Outcome(.pending, id: id)
     default:
       var outcome = Outcome(.pending, id: id)
+      outcome.isProcessing = intent["status"] == "processing"
       outcome.actionURL = intent["next_action"]?["redirect_to_url"]?["url"]?.string
       return outcome
     }
@@ -229,19 +247,33 @@ public final class Stripe: PaymentProvider {
   }
 
   public func dispute(_ id: String) async throws(ProviderFailure) -> Dispute {
-    let dispute = try await client.ask(.get, "disputes/\(id.percentEncoded)", [("expand[]", "payment_intent")])
+    let details = [("expand[]", "payment_intent"), ("expand[]", "charge")]
+    let dispute = try await client.ask(.get, "disputes/\(id.percentEncoded)", details)
+    let intent = dispute["payment_intent"]
+    return Dispute(
+      reference: Reference(intent?["metadata"]?["reference"]?.string), paymentID: intent?["id"]?.string ?? "",
+      details: try Self.details(ofDispute: dispute))
+  }
+
+  static func details(ofDispute dispute: JSON) throws(ProviderFailure) -> ProviderDispute {
     let states: [String: Payment.Dispute] = [
       "needs_response": .open, "under_review": .open, "won": .won, "lost": .lost,
     ]
-    let intent = dispute["payment_intent"]
-    let amount = Self.isoAmount(try dispute.amount("amount"), in: dispute["currency"]?.string?.uppercased() ?? "")
-    return Dispute(
-      reference: Reference(intent?["metadata"]?["reference"]?.string), paymentID: intent?["id"]?.string ?? "",
-      state: states[try dispute.text("status")], amount: amount,
-      fees: (dispute["balance_transactions"]?.array ?? []).compactMap(Self.fee))
+    var details = ProviderDispute(
+      state: states[try dispute.text("status")],
+      amount: isoAmount(try dispute.amount("amount"), in: dispute["currency"]?.string?.uppercased() ?? ""),
+      fees: (dispute["balance_transactions"]?.array ?? []).compactMap(fee))
+    details.isFraud = ["fraudulent", "unrecognized", "debit_not_authorized"].contains(dispute["reason"]?.string)
+    details.milliseconds = (try? dispute.seconds("created")).map { $0 * 1000 }
+    details.fingerprint = dispute["charge"]?["payment_method_details"]?["card"]?["fingerprint"]?.string
+    return details
   }
 
   // MARK: Lists
+
+  public func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {
+    try await reader.transactions(sinceSeconds: sinceSeconds)
+  }
 
   private func listed(_ reference: Reference, in path: String, _ filter: (String, String)) async throws(ProviderFailure)
     -> JSON?
@@ -251,6 +283,8 @@ public final class Stripe: PaymentProvider {
     guard let all = list["data"]?.array else {
       throw ProviderFailure(list["error"].map(Self.describe) ?? "Stripe's response is not a list")
     }
-    return all.first { $0["metadata"]?["reference"]?.string == "\(reference)" }
+    // A request that came after its key was forgotten has left another, which was never confirmed.
+    let own = all.filter { $0["metadata"]?["reference"]?.string == "\(reference)" }
+    return own.first { $0["status"] == "succeeded" || $0["status"] == "processing" } ?? own.first
   }
 }

@@ -83,10 +83,12 @@ public final class TestProvider: PaymentProvider {
     webhookSecret = world.entropy.bytes(32)
   }
 
+  public var records: (any ProviderRecords)? { nil }
+
   public func removeCustomer(_ id: String) {}
 
   public func beginSetup(
-    for account: UUID, customer: String?, currency: String, returnURL: String
+    for account: UUID, customer: String?, currency: String, methods: [Card.Kind], returnURL: String
   ) async throws(ProviderFailure) -> CardSetup {
     var setup = TestRecord()
     (setup.id, setup.returnURL) = ("cs_\(account)_\(Hex.encode(world.entropy.bytes(16)))", returnURL)
@@ -184,8 +186,9 @@ public final class TestProvider: PaymentProvider {
     let found = try await record(id)
     return Dispute(
       reference: Reference(found.reference), paymentID: found.payment ?? "",
-      state: Payment.Dispute(rawValue: found.state),
-      amount: found.amount, fees: [Fee(found.fee, in: found.currency)])
+      details: ProviderDispute(
+        state: Payment.Dispute(rawValue: found.state), amount: found.amount, fees: [Fee(found.fee, in: found.currency)])
+    )
   }
 
   public func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {

@@ -38,37 +38,3 @@ public enum WebhookSignature {
     hmacSHA256(key: secret, Array("\(time).".utf8) + body)
   }
 }
-
-/// What a provider's webhook is about.
-public enum Notice: Equatable, Sendable {
-  /// Something of an account has changed.
-  case account(UUID)
-  case refund(Reference)
-  case paid(id: String, Reference)
-  case dispute(id: String)
-  /// Nothing that billing has asked for, or cares for.
-  case other
-
-  /// - Throws: 400 where it is no event.
-  public init(_ body: [UInt8]) throws(Problem) {
-    guard let event = try? JSON(parsing: body), let type = event["type"]?.string, let object = event["data"]?["object"]
-    else { throw .badRequest("An event must be JSON with type and data.object.") }
-    let (id, reference) = (object["id"]?.string ?? "", Reference(object["metadata"]?["reference"]?.string))
-    if type.hasPrefix("charge.dispute.") {
-      self = .dispute(id: id)
-    } else if type == "payment_intent.succeeded", let reference {
-      self = .paid(id: id, reference)
-    } else if type.hasPrefix("refund.") || type == "charge.refund.updated", let reference {
-      // Before API version 2024-10-28, card refunds have only the second type.
-      self = .refund(reference)
-    } else if ["payment_intent.", "checkout.session."].contains(where: type.hasPrefix),
-      // The node that has created it is about to confirm it.
-      type != "payment_intent.created",
-      let account = reference?.account ?? object["metadata"]?["account"]?.string.flatMap({ UUID($0) })
-    {
-      self = .account(account)
-    } else {
-      self = .other
-    }
-  }
-}

@@ -71,7 +71,7 @@ private final class Answering: Fetch, FetchTransfer {
 @Suite struct StripeTests {
   @Test func oneThatHangsIsLeftAloneForAWhile() {
     let fetch = Answering()
-    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, clock: fetch.loop.clock)
+    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, world: fetch.loop.world)
     let ask = { try? fetch.loop.run { try await stripe.cancel(payment: "pi").id } }
     for _ in 0..<5 { _ = ask() }
     let body = Array(#"{"id":"pi","status":"canceled"}"#.utf8)
@@ -99,7 +99,7 @@ private final class Answering: Fetch, FetchTransfer {
     if status > 0 {
       fetch.answer = .success(FetchResponse(status: status, headers: [], body: Array(body.utf8), bodyBytes: 0))
     }
-    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, clock: fetch.loop.clock)
+    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, world: fetch.loop.world)
     let outcome = try? fetch.loop.run {
       try await stripe.charge(Payment(), Reference(UUID(high: 1, low: 1), payment: 1), customer: "")
     }

@@ -1,0 +1,168 @@
+// Reads Stripe's records (docs.stripe.com/api/pagination). Unlike idempotency keys, the references in their metadata
+// do not expire.
+
+import Base
+import HTTP
+import Ledger
+
+/// Loop-bound.
+struct StripeRecords: ProviderRecords {
+  private typealias Fields = StripeClient.Fields
+  private static let chargeDetails: Fields = [
+    ("expand[]", "data.latest_charge.balance_transaction"), ("expand[]", "data.payment_method"),
+  ]
+  /// A year of monthly charges, which covers the time that a cardholder has for a dispute.
+  private static let recentCharges = 12
+
+  let client: StripeClient
+  var isPaced = false
+
+  var paced: any ProviderRecords { StripeRecords(client: client, isPaced: true) }
+
+  // MARK: Customers
+
+  func customer(_ id: String) async throws(ProviderFailure) -> ProviderCustomer? {
+    let details = ["subscriptions.data.default_payment_method", "invoice_settings.default_payment_method"]
+    guard let found = try await object("customers/\(id.percentEncoded)", details.map { ("expand[]", $0) }),
+      found["deleted"] != true
+    else { return nil }
+    var customer = try StripeCustomer(found).read()
+    if customer.card == nil, let source = found["default_source"]?.string { customer.card = try await card(source) }
+    return customer
+  }
+
+  func newestCard(of customer: String) async throws(ProviderFailure) -> Card? {
+    for method in try await page("customers/\(customer.percentEncoded)/payment_methods", []).items {
+      if let card = try Stripe.card(ofMethod: method) { return card }
+    }
+    return nil
+  }
+
+  func card(_ id: String) async throws(ProviderFailure) -> Card? {
+    let method = try await object("payment_methods/\(id.percentEncoded)")
+    return method?["customer"]?.string == nil ? nil : try Stripe.card(ofMethod: method)
+  }
+
+  func save(_ instruction: RenewalInstruction, of customer: String) async throws(ProviderFailure) {
+    let fields = [("metadata[\(StripeCustomer.instructionKey)]", instruction.json.text)]
+    _ = try existing(await client.ask(.post, "customers/\(customer.percentEncoded)", fields, bearing: [400, 404]))
+  }
+
+  func takeOver(subscription id: String) async throws(ProviderFailure) {
+    if isPaced { try await client.waitForTurn() }
+    let fields = [("cancel_at_period_end", "true"), ("metadata[\(StripeCustomer.takeoverKey)]", "true")]
+    _ = try await client.ask(.post, "subscriptions/\(id.percentEncoded)", fields)
+  }
+
+  // MARK: Charges, refunds and disputes
+
+  func charges(of customer: String, after number: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {
+    try await list("payment_intents", [("customer", customer)] + Self.chargeDetails, limit: Self.recentCharges) {
+      $0.contains { $0.payment <= number }
+    }
+  }
+
+  func charge(_ id: String) async throws(ProviderFailure) -> ProviderTransaction? {
+    guard let intent = try await object("payment_intents/\(id.percentEncoded)") else { return nil }
+    return try Self.transaction(intent)
+  }
+
+  func refunds(ofCharge id: String, _ reference: Reference) async throws(ProviderFailure) -> [ProviderTransaction] {
+    try await list("refunds", [("payment_intent", id)], refunding: reference).reversed()
+  }
+
+  func dispute(ofCharge id: String) async throws(ProviderFailure) -> ProviderDispute? {
+    // The ledger holds one dispute for each payment, the first.
+    let fields = [("payment_intent", id), ("expand[]", "data.charge")]
+    guard let first = try await page("disputes", fields).items.last else { return nil }
+    return try Stripe.details(ofDispute: first)
+  }
+
+  func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {
+    let since = ("created[gte]", "\(sinceSeconds)")
+    return try await list("payment_intents", [since] + Self.chargeDetails) + list("refunds", [since])
+  }
+
+  func page(of feed: ProviderFeed, sinceSeconds: Int64, after cursor: String?) async throws(ProviderFailure) -> FeedPage
+  {
+    var filter = [("created[gte]", "\(sinceSeconds)")]
+    if feed == .events { filter += Notice.eventTypes.map { ("types[]", $0) } }
+    if feed == .refunds || feed == .disputes { filter.append(("expand[]", "data.payment_intent")) }
+    let found = try await page(feed == .charges ? "payment_intents" : feed.rawValue, filter, after: cursor)
+    let notices = found.items.map { item -> Notice in
+      if feed == .events { return Notice(event: item) }
+      if feed == .charges { return item["status"] == "succeeded" ? Notice(paid: item) : .other }
+      guard let intent = item["payment_intent"], Reference(intent["metadata"]?["reference"]?.string) != nil else {
+        return .other
+      }
+      return feed == .refunds ? .refunded(chargeID: intent["id"]?.string ?? "") : .dispute(id: item["id"]?.string ?? "")
+    }
+    let newest = found.items.compactMap { try? $0.seconds("created") }.max()
+    return FeedPage(notices: notices, newestSeconds: newest ?? 0, next: found.next)
+  }
+
+  /// - Parameter payment: makes a refund without a reference count as that payment's.
+  /// - Returns: nil for one that Marquee did not make.
+  private static func transaction(_ item: JSON, refunding payment: Reference? = nil) throws(ProviderFailure)
+    -> ProviderTransaction?
+  {
+    guard let reference = Reference(item["metadata"]?["reference"]?.string) ?? payment else { return nil }
+    let isCharge = reference.refund == nil && payment == nil
+    var transaction = ProviderTransaction(
+      account: reference.account, payment: reference.payment, refund: reference.refund,
+      outcome: isCharge ? try Stripe.outcome(ofIntent: item) : try Stripe.outcome(ofRefund: item))
+    transaction.currency = try item.text("currency").uppercased()
+    transaction.amount = Stripe.isoAmount(try item.amount("amount"), in: transaction.currency)
+    transaction.milliseconds = try item.seconds("created") * 1000
+    transaction.chargeID = item["payment_intent"]?.string
+    transaction.customerID = item["customer"]?.string
+    transaction.card = try Stripe.card(ofMethod: item["payment_method"])
+    transaction.period = item.metadata("period")
+    let charge = item["latest_charge"]
+    transaction.refunded = Stripe.isoAmount((try? charge?.amount("amount_refunded")) ?? 0, in: transaction.currency)
+    transaction.isDisputed = charge?["disputed"] == true
+    return transaction
+  }
+
+  // MARK: Requests
+
+  private func list(
+    _ path: String, _ filter: Fields, limit: Int = 100, refunding payment: Reference? = nil,
+    until isEnough: ([ProviderTransaction]) -> Bool = { _ in false }
+  ) async throws(ProviderFailure) -> [ProviderTransaction] {
+    var transactions: [ProviderTransaction] = []
+    var cursor: String?
+    repeat {
+      let found = try await page(path, filter, limit: cursor == nil ? limit : 100, after: cursor)
+      for item in found.items {
+        if let transaction = try Self.transaction(item, refunding: payment) { transactions.append(transaction) }
+      }
+      cursor = found.next
+    } while cursor != nil && !isEnough(transactions)
+    return transactions
+  }
+
+  private func page(_ path: String, _ filter: Fields, limit: Int = 100, after cursor: String? = nil)
+    async throws(ProviderFailure) -> (items: [JSON], next: String?)
+  {
+    let position = cursor.map { [("starting_after", $0)] } ?? []
+    guard let page = try await object(path, filter + [("limit", "\(limit)")] + position) else { return ([], nil) }
+    guard let items = page["data"]?.array else { throw ProviderFailure("Stripe's response is not a list") }
+    guard page["has_more"] == true else { return (items, nil) }
+    guard let last = try items.last?.text("id"), last != cursor else {
+      throw ProviderFailure("Stripe's list of \(path) does not advance")
+    }
+    return (items, last)
+  }
+
+  private func object(_ path: String, _ fields: Fields = []) async throws(ProviderFailure) -> JSON? {
+    if isPaced { try await client.waitForTurn() }
+    return try existing(await client.ask(.get, path, fields, bearing: [400, 404]))
+  }
+
+  private func existing(_ answer: JSON) throws(ProviderFailure) -> JSON? {
+    guard let error = answer["error"] else { return answer }
+    if error["code"] == "resource_missing", !Stripe.existsInLiveMode(error) { return nil }
+    throw ProviderFailure(Stripe.describe(error))
+  }
+}
