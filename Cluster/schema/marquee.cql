@@ -36,6 +36,11 @@ CREATE TABLE IF NOT EXISTS letters_lately (digest BLOB, kind TEXT, sent INT, nex
 CREATE TABLE IF NOT EXISTS account_details (user_id UUID PRIMARY KEY, language TEXT, accepted MAP<TEXT, BIGINT>,
   invited_at TIMESTAMP);
 
+-- Email addresses that have yet to be told that an account has left them, by keyed digest. Each is encrypted with a key
+-- made from the new address of the change.
+CREATE TABLE IF NOT EXISTS former_addresses (user_id UUID, digest BLOB, change_id UUID, address BLOB, PRIMARY KEY
+  ((user_id), digest, change_id)) WITH default_time_to_live = 604800;
+
 -- Which download each set of media URLs belongs to, for the day that they last.
 CREATE TABLE IF NOT EXISTS download_urls (playback_id UUID PRIMARY KEY, user_id UUID, download_id UUID) WITH
   default_time_to_live = 86400;

@@ -12,6 +12,9 @@ USE marquee_strong;
 CREATE TABLE IF NOT EXISTS email_changes (user_id UUID PRIMARY KEY, id UUID, state TEXT, old_address BLOB,
   new_address BLOB, password_mark TEXT, expires_at TIMESTAMP, due_at TIMESTAMP, applied_id UUID);
 
+-- The first hard bounce of an account's current email address.
+CREATE TABLE IF NOT EXISTS email_bounces (user_id UUID PRIMARY KEY, bounced_at TIMESTAMP, reason TEXT);
+
 -- The account of each email address and imported Stripe customer, by keyed digest: keys outlive rows on disk.
 CREATE TABLE IF NOT EXISTS addresses (digest BLOB PRIMARY KEY, user_id UUID);
 
@@ -130,6 +133,23 @@ CREATE TABLE IF NOT EXISTS billing_shard_count (scope TEXT PRIMARY KEY, shards I
 -- One row (scope is 'all'): when billing last ran, to the hour, and when it last resumed after a long stop. Both are
 -- seconds since 1970.
 CREATE TABLE IF NOT EXISTS billing_clock (scope TEXT PRIMARY KEY, ran_second BIGINT, resumed_second BIGINT);
+
+-- The progress of the comparison with the payment provider, and of other passes. Bodies are JSON.
+CREATE TABLE IF NOT EXISTS billing_checkpoints (name TEXT PRIMARY KEY, body TEXT);
+
+-- What staff have to decide about payments, as JSON. The open ones are in one partition (scope is 'open'), the most
+-- urgent first. A resolved one is an empty row whose scope is its ID.
+CREATE TABLE IF NOT EXISTS billing_differences (scope TEXT, urgency INT, user_id UUID, id TEXT, body TEXT, PRIMARY
+  KEY ((scope), urgency, user_id, id));
+
+-- The uses of limited promotions, and of cards for trials. subject and holder are one-way hashes. Once an account is
+-- erased, nothing in the cluster links it to its card's row.
+CREATE TABLE IF NOT EXISTS billing_quotas (subject TEXT, uses BIGINT STATIC, holder TEXT, number BIGINT, PRIMARY KEY
+  ((subject), holder));
+
+-- What a customer wants on their invoices, as JSON, from the account's document first_document on.
+CREATE TABLE IF NOT EXISTS billing_buyers (user_id UUID, first_document BIGINT, body TEXT, PRIMARY KEY ((user_id),
+  first_document));
 
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));

@@ -86,7 +86,7 @@ struct Module {
       Module(PageService.self) { made in
         PageService(
           brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
-          edges: made.fleet.origins, publicPage: made.storefront.page)
+          edges: made.fleet.origins, publicPage: made.storefront.page, sellsPlans: made.billing != nil)
       },
       Module(LaunchService.self) { $0.launch },
       Module(CanaryService.self) { $0.canary },
@@ -126,7 +126,13 @@ final class Assembly {
       Post(mailer: $0, site: emailSite, brand: brand, clock: host.world.clock, logger: host.log)
     }
     backup = try BackupService(host: host, stores: outside.backupStores)
-    billing = try BillingService.make(host: host, machine: outside.machine, post: post, brand: brand)
+    let billingOptions = try BillingOptions(
+      host: host, machine: outside.machine, post: post, brand: brand, country: outside.country)
+    billing = billingOptions.map { [bearerTokens] in
+      BillingService(
+        session: QuorumSession(session: host.session.acting(for: .service("billing"))), options: $0, world: host.world,
+        bearerTokens: bearerTokens, logger: host.log)
+    }
     if host.settings[PlaybackSettings.self].outageGraceSeconds > 0 {
       host.rememberForOutages(
         AccountStore.tables + StreamLeases.tables + ProfileTable.tables + [UserTable.table, LicenceTable.table])
@@ -171,7 +177,7 @@ final class Assembly {
       host.isInStep(for: .watchedStreams)
     }
     return Streams(
-      store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing,
+      store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing?.seller,
       takeDowns: takeDowns,
       addresses: addresses, grace: grace,
       outageStarts: host.settings[PlaybackSettings.self].allowsOutageStarts ? OutageStarts(session: session) : nil,
@@ -185,7 +191,8 @@ final class Assembly {
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
     grace: grace, world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
-    isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing, logger: host.log,
+    isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing?.seller,
+    logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     featureLevel: { [host] in host.featureLevel }, profileSettings: host.settings[ProfileSettings.self])
 
@@ -236,9 +243,9 @@ final class Assembly {
 
   fileprivate lazy var storefront: StorefrontService = {
     let sources = StorefrontSources(
-      titles: catalog, showcase: home, seller: billing,
+      titles: catalog, showcase: home, seller: billing?.seller,
       trailers: Trailers(session: session, shelf: shelf, signer: signer, clock: world.clock),
-      hasBackdrop: artwork.hasBackdrop)
+      hasBackdrop: artwork.hasBackdrop, hasPoster: artwork.hasPoster)
     return StorefrontService(
       sources, session: session, shelf: shelf, brand: brand, clock: world.clock, edges: fleet.origins)
   }()
@@ -285,7 +292,8 @@ final class Assembly {
     logger: host.log, shelf: shelf, takeStill: artwork.take)
 
   fileprivate lazy var outageStarts = OutageStartService(
-    host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing, shelf: shelf)
+    host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing?.seller,
+    shelf: shelf)
 
   fileprivate var playback: PlaybackService {
     let origins = MediaOrigins(
@@ -294,7 +302,7 @@ final class Assembly {
     return PlaybackService(
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
       downloads: downloads,
-      plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode,
+      plays: events, events: events, seller: billing?.seller, edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts)
   }
 
@@ -317,7 +325,7 @@ final class Assembly {
   fileprivate var launch: LaunchService {
     let converter = Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work)
     return LaunchService(brand: brand, world: world, converter: converter) { [host, billing, backup, shelf] in
-      try await LaunchFacts(host: host, seller: billing, backups: backup, shelf: shelf)
+      try await LaunchFacts(host: host, seller: billing?.seller, backups: backup, shelf: shelf)
     }
   }
 

@@ -83,6 +83,7 @@ struct AuditedAccount {
       add("disputes", taken &- payment.number("reclaimed"), payment)
       add("receivables", 0 &- payment.refunded("pending"), payment)
     }
+    for payment in payments { add("goodwill", payment.number("goodwill"), payment) }
     if let subscription = standing["subscription"], subscription["is_unpaid"] == true,
       subscription["state"] != "paused",
       let invoice = document(subscription.number("first_document"))
@@ -192,7 +193,8 @@ struct AuditedAccount {
 
   var state: String {
     let own = standing["subscription"] ?? .null
-    return own["state"] == "active" && own["terms"]?["interval"] == "free" ? "free" : own.text("state")
+    let isFree = own["terms"]?["interval"] == "free" || own["is_granted"] == true
+    return own["state"] == "active" && isFree ? "free" : own.text("state")
   }
 
   func planAudit(books: [JSON]) -> PlanAudit {
@@ -209,7 +211,7 @@ struct AuditedAccount {
     // Within one subscription no day is billed twice.
     var until = ""
     for event in rows["event"] ?? [] {
-      if event["type"] == "subscription.started" { until = "" }
+      if event["type"] == "subscription.started" || event["type"] == "subscription.granted" { until = "" }
       guard event["type"] == "invoice.issued", let invoice = document(event.number("document")), invoice["share"] == nil
       else { continue }
       expect(invoice.text("from") >= until, "invoice \(event.number("document")) is for days that were billed before")

@@ -16,7 +16,7 @@ struct PlanAudit {
         let isPrepaid = event["imported_net_price"] != nil || event["type"] == "subscription.extended"
         firstUnpaidDay = isPrepaid ? event.text("next_day") : ""
       }
-      if event["interval"] == "free" { firstUnpaidDay = "" }
+      if event["interval"] == "free" || event["type"] == "subscription.granted" { firstUnpaidDay = "" }
       let place = Int(event.number("document"))
       guard event["type"] == "invoice.issued", documents.indices.contains(place - 1) else { continue }
       let invoice = documents[place - 1]
@@ -48,9 +48,10 @@ struct PlanAudit {
     guard books.contains(where: { $0.text("from") == day }) else { return }
     var prices: [Int64] = []
     for book in books where book.text("from") <= day {
-      let market = book["markets"]?.array?.first {
-        $0["countries"]?.array?.contains(invoice["country"] ?? .null) == true
-      }
+      let places = ["\(invoice.text("country"))-\(invoice.text("region"))", invoice.text("country")]
+      let market = places.compactMap { place in
+        book["markets"]?.array?.first { $0["countries"]?.array?.contains(.string(place)) == true }
+      }.first
       guard let price = market?["prices"]?[plan]?.integer else { continue }
       // One day may have several versions.
       if book.text("from") < day { prices = [] }

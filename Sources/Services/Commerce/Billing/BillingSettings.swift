@@ -1,5 +1,6 @@
 // The `billing` section of the configuration.
 
+import Ledger
 import Web
 
 public struct BillingSettings: SettingsGroup {
@@ -12,6 +13,11 @@ public struct BillingSettings: SettingsGroup {
   /// With spaces between.
   var eventURLs = ""
   var eventSecretFile = ""
+  public var paymentMethods = ["card"]
+  var priceNoticeDays = Int(BillingPolicy().priceNoticeDays)
+  var withdrawalDays = Int(BillingPolicy().withdrawalDays)
+  var newCustomersPerHour = 25
+  var requiresConfirmedEmail = false
 
   public init() {}
 
@@ -42,6 +48,21 @@ public struct BillingSettings: SettingsGroup {
       SettingKey(
         section: "billing", name: "event_secret_file", kind: .file(\.eventSecretFile),
         comment: "A file with the secret that signs those events."),
+      SettingKey(
+        section: "billing", name: "payment_methods", kind: .list(\.paymentMethods, example: "[card, link, sepa_debit]"),
+        comment: "What new customers can pay with: card, link and sepa_debit. Activate each at Stripe first."),
+      SettingKey(
+        section: "billing", name: "price_notice_days", kind: .integer(\.priceNoticeDays, 7...28),
+        comment: "A higher price is charged only once its notice has been out for this many days."),
+      SettingKey(
+        section: "billing", name: "withdrawal_days", kind: .integer(\.withdrawalDays, 0...90),
+        comment: "For this many days, a new customer can withdraw and get a full refund. 0 turns that off."),
+      SettingKey(
+        section: "billing", name: "new_customers_per_hour", kind: .integer(\.newCustomersPerHour, 0...3600),
+        comment: "How many Stripe customers each node creates for one IP address. 0 means no limit."),
+      SettingKey(
+        section: "billing", name: "require_confirmed_email", kind: .flag(\.requiresConfirmedEmail),
+        comment: "Whether an account must confirm its email address before it adds a card."),
     ]
   }
 
@@ -50,12 +71,17 @@ public struct BillingSettings: SettingsGroup {
     for url in subscriberURLs + [url] where !url.hasPrefix("http://") && !url.hasPrefix("https://") {
       throw SettingFailure("billing.url and billing.event_urls must be URLs such as https://HOST/PATH, not \(url)")
     }
+    guard !methods.isEmpty, methods.count == paymentMethods.count else {
+      throw SettingFailure("billing.payment_methods must list one or more of card, link and sepa_debit")
+    }
     var files = subscriberURLs.isEmpty ? [] : [(eventSecretFile, "event_secret_file")]
     if provider == .stripe { files = [(keyFile, "key_file"), (webhookSecretFile, "webhook_secret_file")] + files }
     for (file, key) in files where try machine.secretLine(file).utf8.count < 16 {
       throw SettingFailure("billing.\(key) must name a file with a secret of at least 16 characters")
     }
   }
+
+  var methods: [Card.Kind] { paymentMethods.compactMap(Card.Kind.init(rawValue:)) }
 
   var subscriberURLs: [String] { eventURLs.split(separator: " ").map(String.init) }
 

@@ -21,13 +21,17 @@ public struct Email {
   /// What the text form has in place of the link's button. Without a link, the HTML has it too.
   public var instructions: String?
   public var footer: String?
+  public var footerLink: Link?
 
   public init(subject: String, body: String) {
     self.subject = subject
     self.body = body
   }
 
-  var text: String { [body, instructions, footer].compactMap(\.self).joined(separator: "\n\n") + "\n" }
+  var text: String {
+    [body, instructions, footer, footerLink.map { "\($0.label): \($0.url)" }].compactMap(\.self).joined(
+      separator: "\n\n") + "\n"
+  }
 
   /// Tables and inline styles, which is what mail clients agree on.
   func html(_ identity: Identity, site: String, _ translator: Translator) -> String {
@@ -44,6 +48,9 @@ public struct Email {
       background:\(palette.accent.hex);color:\(palette.onAccent.hex)">\($0.label.escapedForMarkup)</a></p>
       """
     }
+    let smallLink = footerLink.map {
+      #"<p><a href="\#($0.url.escapedForMarkup)" style="color:inherit">\#($0.label.escapedForMarkup)</a></p>"#
+    }
     return """
       <!doctype html>
       <html lang="\(translator.language.escapedForMarkup)"><head><meta charset="utf-8">
@@ -57,7 +64,7 @@ public struct Email {
       <h1 style="margin:0;font-size:22px;line-height:1.3">\(subject.escapedForMarkup)</h1>
       \(Self.paragraphs(body))
       \(button ?? Self.paragraphs(instructions))
-      <div style="font-size:14px;color:#5c5c66">\(Self.paragraphs(footer))</div>
+      <div style="font-size:14px;color:#5c5c66">\(Self.paragraphs(footer))\(smallLink ?? "")</div>
       </td></tr></table></body></html>
       """
   }

@@ -14,7 +14,9 @@ public struct CustomerBilling: APIObject {
   public var payments: [JSON] = []
   public var adjustments: [JSON] = []
   var currencyUnits: [String: Int64] = [:]
-  var refundable: [Int64] = []
+  public var refundable: [Int64] = []
+  public var renewal: UpcomingRenewal?
+  var plans: [JSON] = []
 
   public mutating func list(_ field: inout APIFields) {
     field("account", &standing)
@@ -24,6 +26,8 @@ public struct CustomerBilling: APIObject {
     field("adjustments", &adjustments)
     field("currency_units", &currencyUnits, "How many minor units each currency has.")
     field("refundable", &refundable, "For each payment, the amount that can still be refunded.")
+    field("renewal", &renewal, "The next renewal's terms, day, total and currency. Absent if none is coming.")
+    field("plans", &plans, "Those that the account can have, each with its id, name and interval.")
   }
 }
 
@@ -52,19 +56,28 @@ public struct AdjustmentRequest: APIObject {
   public var reason = ""
   public var amount: Int64?
   public var payment: Int?
+  public var planID: String?
+  public var isAdditional: Bool?
 
   public mutating func list(_ field: inout APIFields) {
     field("kind", &kind)
     field("reason", &reason)
     // The kind decides their limits, so `validate` reads these two.
-    field("amount", &amount, "Amount in minor units, or days for an extension. Omit it for a full refund.") { _ in nil }
+    field("amount", &amount, "Amount in minor units, or days for an extension or a grant. Omit it for a full refund.") {
+      _ in nil
+    }
     field("payment", &payment, "Number of the payment to refund.") { _ in nil }
+    field("plan_id", &planID, "For change_plan and grant.") { try $0.identifier(maxBytes: 32) }
+    field(
+      "is_additional", &isAdditional, "Refund even though the same amount was refunded at the provider.")
   }
 
   public mutating func validate(_ request: RequestValue) throws(Problem) {
+    if kind == .grant || kind == .changePlan { planID = try request["plan_id"].identifier(maxBytes: 32) }
+    guard kind.hasAmount else { return }
     if kind == .refund { payment = try request["payment"].int(in: 1...1_000_000) }
     if kind == .refund, request.optional("amount") == nil { return }
-    amount = try request["amount"].integer(in: 1...(kind == .moreDays ? 366 : Currency.maxAmount))
+    amount = try request["amount"].integer(in: 1...(kind == .moreDays || kind == .grant ? 366 : Currency.maxAmount))
   }
 }
 
@@ -115,7 +128,7 @@ public struct PriceBookVersions: APIObject {
   public static var blank: Self { Self() }
   public var versions: [JSON] = []
   var hasExample = false
-  var today = ""
+  public var today = ""
   var countries: [String] = []
   var currencies: [String: CurrencyRule] = [:]
 
@@ -130,16 +143,20 @@ public struct PriceBookVersions: APIObject {
 
 struct SubscriptionImportRequest: APIObject {
   static var blank: Self { Self() }
-  var imported = ImportedSubscription(plan: "", country: nil, paidUntil: nil, customerID: nil)
+  var imported = ImportedSubscription()
+  private var plan = ""
   var result = ImportedSubscription.Result.unchanged
 
   mutating func list(_ field: inout APIFields) {
-    field("plan", &imported.plan, "A plan's ID or name. It may be retired.")
+    field("plan", &plan, "A plan's ID or name. It may be retired.")
     field("paid_until", &imported.paidUntil, "The last paid day. A free plan needs none.", format: "date")
     field("stripe_customer", &imported.customerID, "The customer whose saved card pays the renewals.")
     field("is_ending", &imported.isEnding, "Whether it ends after its paid days.", presence: .defaulted)
+    field("stop_stripe", &imported.options.stopsStripe, "Stop a live Stripe subscription.", presence: .defaulted)
     field("result", &result, presence: .responseOnly)
   }
+
+  mutating func validate(_ request: RequestValue) { imported.plan = plan }
 }
 
 /// The outline of a price book. `PriceBook.Version` reads it.
@@ -164,14 +181,25 @@ public struct PromotionRequest: APIObject {
   public var percent = 0
   public var months = 0
   public var until: String?
+  public var maxUses: Int?
 
   public mutating func list(_ field: inout APIFields) {
     field("code", &code) { try $0.identifier(maxBytes: 32).uppercased() }
     field("percent", &percent) { try $0.int(in: 1...100) }
     field("months", &months) { try $0.int(in: 1...36) }
+    field("max_uses", &maxUses, "How many accounts may use the code.") { try $0.int(in: 1...1_000_000) }
     field("until", &until, "The first day on which the code is no longer accepted.", format: "date") {
       try $0.day().description
     }
+  }
+}
+
+public struct PromotionList: APIObject {
+  public static var blank: Self { Self() }
+  public var promotions: [JSON] = []
+
+  public mutating func list(_ field: inout APIFields) {
+    field("promotions", &promotions, "As they are stored. One with max_uses also has uses.")
   }
 }
 

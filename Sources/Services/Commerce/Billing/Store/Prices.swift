@@ -1,7 +1,6 @@
-// The price book, and codes, as the store has them.
+// The price book, as the store has it.
 
 import Base
-import Crypto
 import Ledger
 import Sessions
 import Web
@@ -122,6 +121,7 @@ final class Prices {
     version.isImmediate = isImmediate
     if let feature = version.level3Feature { try FeatureGate.widerPriceBooks.require(for: feature, at: level) }
     if let feature = version.level4Feature { try FeatureGate.ownPlans.require(for: feature, at: level) }
+    if version.hasRegions { try FeatureGate.taxDetails.require(for: "A market for a region", at: level) }
     try version.checkIntervals(against: parse(published))
     let sameDay = published.last { $0.day == version.from }
     guard sameDay.map({ PriceBook.normalized($0.json) }) != json else { return }
@@ -170,72 +170,8 @@ extension FeatureGate {
   }
 }
 
-/// Gifts are worth money to whoever reads them, so only codes' digests are kept.
-struct Codes {
-  private static let table = "marquee_strong.billing_codes"
-
-  let session: StrongSession
-
-  /// People type them in any case, with or without dashes.
-  static func digest(of code: String) -> String {
-    Hex.encode(SHA256.digest(Array(code.uppercased().filter { !" -".contains($0) }.utf8)).prefix(16))
-  }
-
-  private func find(_ digest: String) async throws -> ResultRow? {
-    try await session.read("SELECT * FROM \(Self.table) WHERE digest = ?", [.text(digest)]).first
-  }
-
-  func promotion(_ code: String) async throws -> Promotion {
-    guard let row = try await find(Self.digest(of: code)), try row.optional("promotion") as String? != nil else {
-      throw Problem.noCode
-    }
-    return try row.body("promotion")
-  }
-
-  func gift(_ digest: String) async throws -> (amount: Int64, currency: String, owner: UUID?)? {
-    guard let row = try await find(digest), let amount: Int64 = try row.optional("amount") else { return nil }
-    return (amount, try row.required("currency"), try row.optional("redeemed_by"))
-  }
-
-  /// Makes a gift an account's, unless it is somebody's.
-  /// - Returns: the gift, where it is this account's now.
-  func claim(_ digest: String, for account: UUID) async throws -> (amount: Int64, currency: String)? {
-    _ = try await session.settle(
-      "UPDATE \(Self.table) SET redeemed_by = ? WHERE digest = ? IF redeemed_by = null AND amount > 0",
-      [.uuid(account), .text(digest)])
-    return try await gift(digest).flatMap { $0.owner == account ? ($0.amount, $0.currency) : nil }
-  }
-
-  /// - Throws: 409 where its code is another's.
-  func add(_ promotion: Promotion) async throws {
-    _ = try await session.settle(
-      "INSERT INTO \(Self.table) (digest, promotion) VALUES (?, ?) IF NOT EXISTS",
-      [.text(Self.digest(of: promotion.code)), .text(promotion.json.text)])
-    guard try await self.promotion(promotion.code) == promotion else {
-      throw Problem(409, "exists", "The promotion code already exists", "Choose another code.", pointer: "/code")
-    }
-  }
-
-  func add(gift code: String, amount: Int64, currency: String) async throws {
-    _ = try await session.settle(
-      "INSERT INTO \(Self.table) (digest, amount, currency) VALUES (?, ?, ?) IF NOT EXISTS",
-      [.text(Self.digest(of: code)), .int(amount), .text(currency)])
-  }
-}
-
 extension Prices {
-  static let tables = [
-    ServiceTable(
-      "marquee_strong.price_books",
-      "The price book's versions, in one partition (book is 'all').",
-      """
-      (book TEXT, from_day TEXT, body TEXT, PRIMARY KEY ((book), from_day))
-      """),
-    ServiceTable(
-      "marquee_strong.billing_codes",
-      "Promotions and gifts, by the digests of their codes.",
-      """
-      (digest TEXT PRIMARY KEY, promotion TEXT, amount BIGINT, currency TEXT, redeemed_by UUID)
-      """),
-  ]
+  static let table = ServiceTable(
+    "marquee_strong.price_books", "The price book's versions, in one partition (book is 'all').",
+    "(book TEXT, from_day TEXT, body TEXT, PRIMARY KEY ((book), from_day))")
 }

@@ -16,6 +16,13 @@ struct DocumentNumbering {
     }
   }
 
+  /// With all its documents' numbers, which the schedule may not have come to yet.
+  func numbered(_ read: BillingRecord) async throws -> BillingRecord {
+    var record = read
+    for (index, document) in try await numberNow(read) { record.books.documents[index] = document }
+    return record
+  }
+
   /// Collects the numbers that have been assigned, and queues the other documents.
   /// - Parameter knownCount: later documents were issued a moment ago, so their numbers are not looked for.
   func collectOrQueue(_ record: BillingRecord, knownCount: Int) async throws -> [Int: Document] {

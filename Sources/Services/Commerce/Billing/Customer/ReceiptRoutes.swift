@@ -7,32 +7,42 @@ import Crypto
 import Ledger
 import Receipts
 import Web
+import World
 
-extension BillingService {
+/// Loop-bound.
+struct ReceiptRoutes {
   private static let audience = "marquee-receipt"
   private static let pageCount = 24
 
-  var receiptRoutes: [Route] {
+  let store: BillingStore
+  let numbering: DocumentNumbering
+  let brand: Brand
+  let bearerTokens: BearerTokens?
+  let world: World
+  let printer = ReceiptPrinter()
+
+  var routes: [Route] {
     [
       Route(
         .get, "/api/v1/billing/documents", access: .account, operation: "billingDocuments",
         summary: "Lists the account's invoices and credit notes, newest first.", query: [Cursors.field],
-        answers: [(200, "A page of documents."), (400, "The cursor is invalid."), Self.noQuorum],
+        answers: [(200, "A page of documents."), (400, "The cursor is invalid."), BillingAnswer.noQuorum],
         result: .response(APIPage<ListedDocument>.self), handler: documents),
       Route(
         .get, "/receipts/{code}/{format}", access: .open, operation: "receipt",
         summary: "Returns an invoice or credit note. The format is html or pdf.",
-        answers: [(200, "The document."), (404, "The URL is invalid or has expired."), Self.noQuorum],
+        answers: [(200, "The document."), (404, "The URL is invalid or has expired."), BillingAnswer.noQuorum],
         result: .binary,
         handler: receipt),
     ]
   }
 
-  /// With all its documents' numbers, which the schedule may not have come to yet.
-  func numbered(_ id: UUID) async throws -> BillingRecord {
-    var record = try await store.read(id)
-    for (index, document) in try await numbering.numberNow(record) { record.books.documents[index] = document }
-    return record
+  private func numbered(_ id: UUID) async throws -> BillingRecord { try await numbering.numbered(store.read(id)) }
+
+  /// A credit note has its invoice's.
+  private func buyer(of place: Int64, in record: BillingRecord) async throws -> Buyer {
+    let invoice = record.books.documents[place: place]?.corrects ?? place
+    return try await BuyerTable(session: store.session).versions(of: record.id, upTo: invoice).last ?? .blank
   }
 
   private func documents(_ request: WebRequest) async throws -> WebResponse {
@@ -58,15 +68,7 @@ extension BillingService {
     let t = brand.translator(for: request.head)
     let words = t("The link is invalid or has expired. Open it again from your account.")
     guard request.head.value(of: "accept")?.hasPrefix("text/html") == true else { throw Problem.notFound(words) }
-    var response = WebResponse(
-      brandedPage: """
-        <!doctype html><html \(t.htmlAttributes)><meta name=viewport content="width=device-width,initial-scale=1">
-        <title>\(brand.identity.name.escapedForMarkup)</title>
-        <main style="max-width:42rem;margin:3rem auto;padding:0 1.5rem;font:15px/1.55 system-ui,sans-serif">
-        \(brand.identity.letterhead)<p><a href="/membership">\(words.escapedForMarkup)</a></main>
-        """)
-    response.head.status = 404
-    return response
+    return brand.plainPage(#"<p><a href="/membership">\#(words.escapedForMarkup)</a>"#, t, status: 404)
   }
 
   private func receipt(_ request: WebRequest) async throws -> WebResponse {
@@ -74,9 +76,11 @@ extension BillingService {
     let (code, format) = (request.parameters["code"] ?? "", request.parameters["format"])
     guard let claims = try? bearerTokens?.verify(code, audiences: [Self.audience], nowSeconds: world.clock.wallSeconds),
       let id = UUID(claims.subject), let place = claims.id.flatMap({ Int64($0) }), format == "html" || format == "pdf",
+      case let record = try await numbered(id),
       let receipt = Receipt(
-        of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id),
-        identity: brand.identity, t: brand.translator(for: request.head))
+        of: place, in: record.books, account: id, email: try await store.session.email(of: id),
+        details: try await buyer(of: place, in: record), identity: brand.identity,
+        t: brand.translator(for: request.head))
     else { return try expired(request) }
     guard format == "pdf" else { return WebResponse(brandedPage: receipt.html) }
     let bytes = try await printer.pdf(of: receipt, on: world.workers)

@@ -18,6 +18,8 @@ struct Overview: APIObject {
     var nextTotal: Int64 = 0
     var isTrial = false
     var isLater = false
+    var isTaxAdded = false
+    var isOwnPrice = false
 
     mutating func list(_ field: inout APIFields) {
       field("plan", &terms.limits.tier, "The plan's tier.")
@@ -35,6 +37,8 @@ struct Overview: APIObject {
       field("to_pay", &toPay, "The part of the total that would be charged to the card.")
       field("renews_on", &renewsOn, format: "date")
       field("next_total", &nextTotal, "Total of the invoice on renews_on.")
+      field("is_tax_added", &isTaxAdded)
+      field("is_own_price", &isOwnPrice, "Whether it is an imported price, which a change of plan gives up.")
       field("is_trial", &isTrial)
       field("is_later", &isLater, "Whether the plan would start only with the next period.")
     }
@@ -53,12 +57,14 @@ struct Overview: APIObject {
 
   struct ShownCard: APIObject {
     static var blank: Self { Self() }
+    var kind = Card.Kind.card
     var brand = ""
     var lastDigits = ""
     var year = 0
     var month = 0
 
     mutating func list(_ field: inout APIFields) {
+      field("kind", &kind, "Only a card has a year and a month. Link has no digits.")
       field("brand", &brand)
       field("last_digits", &lastDigits)
       field("year", &year)
@@ -75,6 +81,7 @@ struct Overview: APIObject {
       field("state", &payment.state)
       field("action_url", &payment.actionURL)
       field("failure", &payment.failure)
+      field("is_processing", &payment.isProcessing, "Whether it is a debit that takes days. The plan runs meanwhile.")
       field("is_renewal", &isRenewal, "Whether it was made without the customer.")
     }
   }
@@ -93,6 +100,12 @@ struct Overview: APIObject {
   var isEnding: Bool?
   var pauseMonths: Int?
   var isUnpaid: Bool?
+  var remedy: PaymentRemedy?
+  var isGranted: Bool?
+  var withdrawalDays: Int64 = 0
+  var withdrawalUntil: String?
+  var region: String?
+  var regions: [String] = []
   var country: String?
   var countries: [String] = []
   var currency: String?
@@ -118,6 +131,12 @@ struct Overview: APIObject {
     field("is_ending", &isEnding)
     field("pause_months", &pauseMonths)
     field("is_unpaid", &isUnpaid)
+    field("remedy", &remedy, "What a past-due invoice waits for: a retry, the customer's confirmation or a new card.")
+    field("is_granted", &isGranted, "Whether this period is a gift from support.")
+    field("withdrawal_days", &withdrawalDays, "For how many days one could withdraw from a new subscription.")
+    field("withdrawal_until", &withdrawalUntil, "The last day on which the account can withdraw.", format: "date")
+    field("region", &region)
+    field("regions", &regions, "The country's regions with their own tax. If there are any, an order needs a region.")
     field("country", &country)
     field("countries", &countries, "Countries where plans are sold.")
     field("currency", &currency)
@@ -137,6 +156,10 @@ extension Overview {
     let standing = books.standing
     state = standing.subscription?.state.rawValue ?? "none"
     country = standing.country
+    region = standing.region
+    regions = books.regions
+    withdrawalDays = Withdrawal.offeredDays(in: books)
+    withdrawalUntil = Withdrawal.lastDay(in: books)?.description
     countries = books.countriesOnSale.sorted()
     if let subscription = standing.subscription, subscription.state != .cancelled {
       plan = subscription.terms.limits.tier
@@ -151,6 +174,8 @@ extension Overview {
       isEnding = subscription.isEnding
       pauseMonths = Int(subscription.pauseMonths)
       isUnpaid = subscription.isUnpaid
+      isGranted = subscription.isGranted
+      if subscription.state == .pastDue { remedy = books.remedy }
     }
     let choices = books.choices
     if let market = books.market, !choices.isEmpty {
@@ -164,7 +189,7 @@ extension Overview {
     }
     discount = promotion.map { Discount(percent: Int($0.percent), months: Int($0.months)) }
     card = standing.card.map {
-      ShownCard(brand: $0.brand, lastDigits: $0.lastDigits, year: Int($0.year), month: Int($0.month))
+      ShownCard(kind: $0.kind, brand: $0.brand, lastDigits: $0.lastDigits, year: Int($0.year), month: Int($0.month))
     }
     // An amount that was too small to charge is carried over, which is no failure to the customer.
     if let last = books.payments.last, last.failure != FailureCode.tooSmall {
@@ -180,6 +205,7 @@ extension Overview {
       currency: choice.market.currency.code, unit: choice.market.currency.unit,
       total: order.invoice?.total ?? 0, toPay: order.invoice.map(books.toCharge) ?? 0,
       renewsOn: "\(order.subscription.nextDay)", nextTotal: books.nextTotal(of: order.subscription),
-      isTrial: order.subscription.state == .trial, isLater: order.subscription.nextTerms != nil)
+      isTrial: order.subscription.state == .trial, isLater: order.subscription.nextTerms != nil,
+      isTaxAdded: !choice.market.tax.isIncluded, isOwnPrice: choice.isOwnPrice)
   }
 }

@@ -4,8 +4,6 @@
 import Base
 import Ledger
 import Payments
-import Sessions
-import Viewers
 import World
 
 /// Loop-bound.
@@ -67,56 +65,17 @@ final class Reconciliation {
   }
 
   private func compare(_ listed: [ProviderTransaction], of id: UUID) async throws {
+    var instruction: RenewalInstruction?
+    if let customer = listed.lazy.compactMap(\.customerID).first, try await store.standing(of: id)?.instruction != nil {
+      // The ledger's own may be older than these charges.
+      instruction = try await provider.records?.paced.customer(customer)?.instruction
+    }
     var record = try await store.read(id)
-    var country = record.books.standing.country
-    if record.version == 0 {
-      guard let user = try await store.strong.read(UserTable.terms(of: id)) else { return noteUnknownAccount(listed) }
-      country = try user.country
+    let recovery = ChargeRecovery(store: store, provider: provider, isDryRun: report.isDryRun)
+    guard let findings = try await recovery.recover(listed, in: &record, instruction: instruction) else {
+      return noteUnknownAccount(listed)
     }
-    let ordered = try await withFinalOutcomes(listed, record).sorted {
-      ($0.milliseconds, $0.payment, $0.refund ?? 0) < ($1.milliseconds, $1.payment, $1.refund ?? 0)
-    }
-    let earlier = try await pendingCharge(before: ordered, record)
-    var matches: [Books.Match] = []
-    func replay(_ record: inout BillingRecord) {
-      record.books.standing.country = record.books.standing.country ?? country
-      if let earlier { _ = record.books.reconcile(earlier) }
-      matches = ordered.map { record.books.reconcile($0) }
-    }
-    if report.isDryRun { replay(&record) } else { try await store.change(&record, replay) }
-    for (transaction, match) in zip(ordered, matches) { note(transaction, match, record.books.standing) }
-  }
-
-  /// Cancels the charges that the old cluster began and did not complete, so that none succeeds unnoticed later.
-  private func withFinalOutcomes(_ listed: [ProviderTransaction], _ record: BillingRecord) async throws
-    -> [ProviderTransaction]
-  {
-    var transactions = listed
-    for (index, charge) in listed.enumerated()
-    where charge.refund == nil && charge.outcome.state == .pending && charge.payment > record.books.payments.count {
-      let id = charge.outcome.id ?? ""
-      var outcome = Outcome(.failed, id: id, failure: FailureCode.abandoned)
-      if !report.isDryRun { outcome = try await provider.cancel(payment: id) }
-      guard outcome.state != .pending else { throw ProviderFailure("it is still processing the charge \(id)") }
-      transactions[index].outcome = outcome
-    }
-    return transactions
-  }
-
-  /// A payment that was pending at the restored second may be older than the list. Later charges need its outcome.
-  private func pendingCharge(before listed: [ProviderTransaction], _ record: BillingRecord) async throws
-    -> ProviderTransaction?
-  {
-    guard let place = record.books.pending, let payment = record.books.payments.last,
-      listed.contains(where: { $0.payment >= place }),
-      !listed.contains(where: { $0.payment == place && $0.refund == nil }),
-      let outcome = try await provider.find(
-        Reference(record.id, payment: place), customer: record.books.standing.customerID ?? "")
-    else { return nil }
-    var charge = ProviderTransaction(account: record.id, payment: place, refund: nil, outcome: outcome)
-    charge.amount = payment.amount
-    charge.milliseconds = payment.beganMilliseconds
-    return charge
+    for finding in findings { note(finding.transaction, finding.match, record.books.standing) }
   }
 
   // MARK: The report

@@ -57,6 +57,29 @@ struct Cancellation: APIObject {
   var when = Time.periodEnd
 
   mutating func list(_ field: inout APIFields) { field("when", &when) }
+
+  func apply(to record: inout BillingRecord, _ processor: PaymentProcessor) async throws {
+    // The credit for unused days depends on the date, which is in doubt.
+    if when == .now, record.restore.hasTimeGap { try record.restore.requireRunning() }
+    let isPaused = record.restore.awaitsComparison
+    try await processor.act(on: &record, isSettledFirst: when == .never) {
+      try when == .now ? $0.endNow() : $0.setEnding(when != .never, pauseMonths: 0)
+      if isPaused { $0.noteCancellation(when != .never) }
+    }
+  }
+}
+
+struct BillingDetails: APIObject {
+  static var blank: Self { Self() }
+  var buyer = Buyer.blank
+  var region: String?
+
+  mutating func list(_ field: inout APIFields) {
+    buyer.list(&field)
+    field("region", &region, "The state or province, such as NY. If it is absent, it stays as it is.") {
+      try $0.region()
+    }
+  }
 }
 
 struct PauseRequest: APIObject {

@@ -5,6 +5,7 @@ import Branding
 import Emails
 import Ledger
 import Receipts
+import Viewers
 
 struct BillingEmail {
   let t: Translator
@@ -19,22 +20,53 @@ struct BillingEmail {
     case "subscription.paused": t("Your {service} subscription is paused")
     case "subscription.ended": t("Your {service} subscription has ended")
     case "refund.succeeded": t("Your refund from {service}")
+    case "subscription.withdrawn": t("We have received your withdrawal from {service}")
+    case "card.removed" where event.renewal != nil: t("Please add a card for {service}")
+    case ChargeNotice.trialStarted.rawValue: t("Your {service} trial has started")
+    case ChargeNotice.trialEnding.rawValue: t("Your {service} trial ends soon")
+    case ChargeNotice.offerEnding.rawValue: t("Your {service} offer ends soon")
+    case ChargeNotice.renewal.rawValue: t("Your {service} subscription will renew")
+    case ChargeNotice.higherPrice.rawValue: t("The price of your {service} subscription is changing")
     default: nil
     }
   }
 
-  func email(about event: Event, site: String) -> Email {
-    var email = Email(subject: subject(of: event) ?? "", body: body(of: event))
+  func email(about event: Event, site: String, cancellationPath: String? = nil) -> Email {
+    let paragraphs = [body(of: event), event.renewal.map(terms)].compactMap(\.self)
+    var email = Email(subject: subject(of: event) ?? "", body: paragraphs.joined(separator: "\n\n"))
+    if event.renewal != nil { email.footer = t("You can cancel at any time on your membership page.") }
     guard !site.isEmpty else { return email }
+    if let cancellationPath, event.renewal != nil || event.type == "invoice.past_due" {
+      email.footerLink = Email.Link(t("Cancel the subscription"), url: site + cancellationPath)
+      email.footer = nil
+    }
     let url = "\(site)/membership"
     email.link = Email.Link(t("Plan and payment"), url: url)
     email.instructions = t("Your plan, card and receipts: {0}", url)
     return email
   }
 
-  private func body(of event: Event) -> String {
-    if let day = event.lastDay {
-      return t("Your subscription will not renew. The last day on which you can watch is {0}.", "\(day)")
+  func terms(of renewal: UpcomingRenewal) -> String {
+    let day = "\(renewal.day)"
+    return renewal.terms.interval == .year
+      ? t(
+        "{0} renews on {1} for {2}, and then every year until you cancel.", renewal.terms.name, day, renewal.amountText)
+      : t(
+        "{0} renews on {1} for {2}, and then every month until you cancel.", renewal.terms.name, day, renewal.amountText
+      )
+  }
+
+  func ending(lastDay: Day) -> String {
+    t("Your subscription will not renew. The last day on which you can watch is {0}.", "\(lastDay)")
+  }
+
+  /// Nil for a notice, which only states the terms.
+  private func body(of event: Event) -> String? {
+    if ChargeNotice(rawValue: event.type) != nil { return nil }
+    if let day = event.lastDay { return ending(lastDay: day) }
+    if event.type == "card.removed" { return t("Your card can no longer be used. Add another to keep your plan.") }
+    if event.type == "subscription.withdrawn" {
+      return t("You withdrew from your contract on {0}. Your payments for it will be refunded.", "\(event.day)")
     }
     if t.language == "en" { return event.text }
     if let match = event.text.wholeMatch(of: /(.+?) (was paid|is settled with your next payment): (.*)\./) {
@@ -73,6 +105,7 @@ struct BillingEmail {
     case "It was cancelled": t("It was cancelled.")
     case "It was not paid": t("It was not paid.")
     case "Its payment was charged back": t("Its payment was charged back.")
+    case "An earlier payment was disputed": t("An earlier payment was disputed.")
     case "The account has no card": t("The account has no card.")
     case "The plan is no longer sold in this country": t("The plan is no longer sold in this country.")
     case "The subscription has ended": t("The subscription has ended.")

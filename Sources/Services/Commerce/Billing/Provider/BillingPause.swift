@@ -2,33 +2,62 @@
 // request may, so one request starts it and others poll it.
 
 import Base
+import Ledger
+import Payments
 import Sessions
 import Web
 import World
 
-extension BillingService {
+/// Loop-bound.
+final class BillingPause {
   private static let resumptionPath = "/billing/resumption"
 
-  public func finish(_ restore: Restore) async throws {
+  private let store: BillingStore
+  private let provider: any PaymentProvider
+  private let world: World
+  /// This node's last comparison with the provider.
+  private var reconciliation: Reconciliation?
+  private var reconciliationTask: SpawnedTask?
+
+  init(store: BillingStore, provider: any PaymentProvider, world: World) {
+    self.store = store
+    self.provider = provider
+    self.world = world
+  }
+
+  func finish(_ restore: Restore) async throws {
     try await store.restores.add(restore)
     restore.notes.append(
       "Billing and email are paused. Stop the old cluster if it still runs, check `marquee billing resume --dry-run`,"
         + " then run `marquee billing resume`.")
+    try await keepCancellations(restore)
   }
 
-  /// Whether all email waits for an operator.
-  public func isEmailPaused() async throws -> Bool { try await store.restores.state().awaitsComparison }
+  /// A customer who cancelled after the restored second must not be charged again.
+  private func keepCancellations(_ restore: Restore) async throws {
+    var count = 0
+    try await restore.laterWrites?.eachValue(of: BillingStore.standings) { account, body in
+      guard let later = (try? JSON(parsing: body)).flatMap({ Standing($0) }) else { return }
+      var record = try await store.read(account)
+      let before = record.books.standing.subscription
+      try await store.change(&record) {
+        if $0.version > 0 { RenewalInstruction.adoptCancellation(from: later, in: &$0.books) }
+      }
+      if record.books.standing.subscription != before { count += 1 }
+    }
+    if count > 0 { restore.notes.append("Subscriptions that were cancelled later, and so will not renew: \(count).") }
+  }
 
   /// Keeps the finding and the metric current on a node that gets no billing requests.
-  var pauseJob: BackgroundJob {
+  var job: BackgroundJob {
     BackgroundJob("billing_pause", every: .seconds(2)) { [self] round in
       _ = try await store.restores.state()
-      guard featureLevel().allows(.billingClock) else { return }
+      guard store.level.allows(.billingClock) else { return }
       try await store.restores.advanceClock(isOwner: round.owns("billing_clock"))
     }
   }
 
-  var pauseFindings: [ServiceFinding] {
+  var findings: [ServiceFinding] {
     let state = store.restores.lastState
     guard state.isPaused else { return [] }
     guard state.awaitsComparison else {
@@ -43,7 +72,7 @@ extension BillingService {
     ]
   }
 
-  var resumeRoutes: [Route] {
+  var routes: [Route] {
     [
       Route(
         .post, Self.resumptionPath, access: .operations, listener: .admin, operation: "resumeBilling",
@@ -51,7 +80,7 @@ extension BillingService {
         body: .request(ResumeRequest.self),
         answers: [
           (202, "The comparison has started. Poll this node for its result."), (400, "The request is malformed."),
-          (409, "This node is already comparing."), Self.noQuorum,
+          (409, "This node is already comparing."), BillingAnswer.noQuorum,
         ], result: .response(ResumeReport.self), handler: startReconciliation),
       Route(
         .get, Self.resumptionPath, access: .operations, listener: .admin, operation: "billingResumption",
@@ -82,8 +111,5 @@ extension BillingService {
     return WebResponse(started.report, status: 202)
   }
 
-  public func stop() {
-    reconciliationTask?.cancel()
-    reports.stop()
-  }
+  func stop() { reconciliationTask?.cancel() }
 }

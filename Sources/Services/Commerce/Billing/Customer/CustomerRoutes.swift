@@ -8,16 +8,21 @@ import Sessions
 import Viewers
 import Web
 
-extension BillingService {
-  static let noQuorum = (503, "Too few nodes are up, or the payment provider is unavailable.")
-  static let unavailable = (
-    503, "Too few nodes are up, the payment provider is unavailable, or billing is paused after a restore."
-  )
+/// Loop-bound.
+struct CustomerRoutes {
   /// As how many wishes a page for a card counts.
   private static let setupWeight: Int64 = 5
   private static let root = "/api/v1/billing"
 
-  var customerRoutes: [Route] {
+  let processor: PaymentProcessor
+  let checks: OrderChecks
+  let methods: [Card.Kind]
+
+  private var store: BillingStore { processor.store }
+  private var provider: any PaymentProvider { processor.provider }
+  private var codes: Codes { processor.codes }
+
+  var routes: [Route] {
     [
       Route(
         .get, Self.root, access: .account, operation: "billing",
@@ -25,7 +30,7 @@ extension BillingService {
         query: [RouteField("code", .string, isRequired: false, "A promotion code.")],
         answers: [
           (200, "The billing overview."), (400, "The request is malformed."), (404, "No such code."),
-          (409, "The code was already redeemed."), Self.noQuorum,
+          (409, "The code was already redeemed."), BillingAnswer.noQuorum,
         ],
         result: .response(Overview.self)
       ) { request in
@@ -41,7 +46,13 @@ extension BillingService {
         "Cancels the subscription or undoes a cancellation. Cancelling immediately credits the unused days.",
         .request(Cancellation.self), worksWhilePaused: true
       ) { request, record in
-        try await self.cancel(&record, when: Cancellation(request: request.json).when)
+        try await Cancellation(request: request.json).apply(to: &record, processor)
+      },
+      change(
+        .post, "/subscription/withdrawal", "withdrawFromSubscription",
+        "Ends a new subscription now and refunds its payments, up to the day withdrawal_until.", .none
+      ) { _, record in
+        try await processor.act(on: &record, isSettledFirst: false) { try Withdrawal.exercise(in: &$0) }
       },
       change(
         .put, "/subscription/pause", "pauseSubscription",
@@ -49,12 +60,12 @@ extension BillingService {
         .request(PauseRequest.self)
       ) { request, record in
         let months = Int64(try PauseRequest(request: request.json).months)
-        try await self.act(on: &record) { try $0.setEnding(false, pauseMonths: months) }
+        try await processor.act(on: &record) { try $0.setEnding(false, pauseMonths: months) }
       },
       change(.post, "/payments", "payInvoice", "Pays the invoice that is past due.", .request(ReturnPath.self)) {
         request, record in
         let url = try ReturnPath(request: request.json).url(for: request)
-        try await self.act(on: &record) { try $0.pay(returnURL: url) }
+        try await processor.act(on: &record) { try $0.pay(returnURL: url) }
       },
       change(
         .delete, "/payments", "abandonPayment", "Cancels a payment that the customer began and that is still pending.",
@@ -64,7 +75,7 @@ extension BillingService {
         "Fetches the latest state from the payment provider. Call it on return from the provider's page.",
         .none, worksWhilePaused: true
       ) { _, record in
-        try await self.act(on: &record) { _ in }
+        try await processor.act(on: &record) { _ in }
       },
       change(
         .post, "/gifts", "redeemGift", "Redeems a gift code as account credit.", .request(GiftCode.self), redeem),
@@ -73,11 +84,24 @@ extension BillingService {
         summary: "Creates a page at the payment provider where the customer enters a card.",
         body: .request(ReturnPath.self),
         answers: [
-          (201, "The URL to open."), (400, "The request is malformed."), (403, "The account is deleted."),
+          (201, "The URL to open."), (400, "The request is malformed."),
+          (403, "The account is deleted, or its email address must be confirmed."),
           (422, "No plans are sold in the account's country."), (429, "The daily limit of billing changes is reached."),
-          Self.unavailable,
+          BillingAnswer.unavailable,
         ],
         result: .response(CardSetupPage.self), handler: beginSetup),
+      Route(
+        .get, Self.root + "/details", access: .account, operation: "billingDetails",
+        summary: "Returns the name, address, tax ID and region for the account's invoices.",
+        answers: [(200, "The details."), BillingAnswer.noQuorum], result: .response(BillingDetails.self)
+      ) { try await details(of: own($0)) },
+      Route(
+        .put, Self.root + "/details", access: .account, operation: "setBillingDetails",
+        summary: "Replaces the details for the account's future invoices.", body: .request(BillingDetails.self),
+        answers: [
+          (200, "The details."), BillingAnswer.malformed, (409, "The cluster is being upgraded."),
+          (429, "The daily limit of billing changes is reached."), BillingAnswer.noQuorum,
+        ], result: .response(BillingDetails.self), handler: setDetails),
     ]
   }
 
@@ -94,15 +118,15 @@ extension BillingService {
         (403, "The account is deleted."),
         (404, "No such code."), (409, "The request conflicts with the account's billing state."),
         (422, "No plans are sold in the account's country."),
-        (429, "The daily limit of billing changes is reached."), Self.unavailable,
+        (429, "The daily limit of billing changes is reached."), BillingAnswer.unavailable,
       ], result: .response(Overview.self)
     ) { request in
       var record = try await self.own(request)
       if !worksWhilePaused { try record.restore.requireRunning() }
       let before = record.books.payments.count
       // While the provider is away one can still cancel.
-      do { try await self.takeCard(&record) } catch let failure as ProviderFailure {
-        self.report(failure, of: record.id)
+      do { try await processor.takeCard(&record) } catch let failure as ProviderFailure {
+        processor.metrics.report(failure, of: record.id)
       }
       try await handle(request, &record)
       if record.books.payments.count > before, let last = record.books.payments.last, last.state == .failed,
@@ -113,7 +137,8 @@ extension BillingService {
           402, "declined", "The card payment failed",
           "Nothing was charged (\(last.forCustomer.failure ?? "declined")). Try another card.")
       }
-      return WebResponse(try Overview(record.books, nil), status: record.books.pending == nil ? 200 : 202)
+      return WebResponse(
+        try Overview(record.books, nil), status: record.books.pending == nil || record.books.awaitsDebit ? 200 : 202)
     }
   }
 
@@ -141,20 +166,44 @@ extension BillingService {
     let choice = try PlanChoice(request: request.json)
     let promotion = try await promotion(choice.code)
     let url = try choice.returnPath.url(for: request)
-    try await act(on: &record) {
-      let planID = try choice.planID ?? $0.planID(of: choice.tier ?? .basic)
-      try $0.choose(planID, with: promotion, expectedTotal: choice.expectedTotal, returnURL: url)
+    func planID(_ books: Books) throws -> String { try choice.planID ?? books.planID(of: choice.tier ?? .basic) }
+    func order(_ books: inout Books) throws {
+      books.standing.ipCountry = checks.country(request.host)
+      try books.choose(planID(books), with: promotion, expectedTotal: choice.expectedTotal, returnURL: url)
+    }
+    try await processor.settle(&record)
+    var preview = record.books
+    try order(&preview)
+    let first = try record.books.order(planID(record.books), with: promotion)
+    let begins = record.books.standing.terms?.isFree != false && !first.subscription.terms.isFree
+    if begins { try await checks.admit(first, with: promotion, request, &record) }
+    try await processor.act(on: &record, isSettledFirst: false) { books in
+      // A cancellation in between must not turn a change of plan into an unchecked first order.
+      guard begins || promotion == nil || books.standing.terms?.isFree == false || first.subscription.terms.isFree
+      else {
+        throw Problem.busy("The subscription has just changed. Try again.")
+      }
+      try order(&books)
     }
   }
 
-  private func cancel(_ record: inout BillingRecord, when: Cancellation.Time) async throws {
-    // The credit for unused days depends on the date, which is in doubt.
-    if when == .now, record.restore.hasTimeGap { try record.restore.requireRunning() }
-    let isPaused = record.restore.awaitsComparison
-    try await act(on: &record, isSettledFirst: when == .never) {
-      try when == .now ? $0.endNow() : $0.setEnding(when != .never, pauseMonths: 0)
-      if isPaused { $0.noteCancellation(when != .never) }
+  private func details(of record: BillingRecord) async throws -> WebResponse {
+    let buyer = try await BuyerTable(session: store.session).versions(of: record.id).last ?? .blank
+    return WebResponse(BillingDetails(buyer: buyer, region: record.books.standing.region))
+  }
+
+  private func setDetails(_ request: WebRequest) async throws -> WebResponse {
+    let details = try BillingDetails(request: request.json)
+    try FeatureGate.taxDetails.require(for: "Billing details", at: store.level)
+    var record = try await own(request)
+    if let region = details.region {
+      try await processor.act(on: &record) { books in
+        if books.standing.region != region { try books.countWish() }
+        books.standing.region = region
+      }
     }
+    try await BuyerTable(session: store.session).set(details.buyer, of: record)
+    return try await self.details(of: record)
   }
 
   private func abandon(_ request: WebRequest, _ record: inout BillingRecord) async throws {
@@ -162,14 +211,14 @@ extension BillingService {
       payment.returnURL != nil || payment.actionURL != nil, let id = payment.providerID
     else { return }
     let outcome = try await provider.cancel(payment: id)
-    try await act(on: &record) { $0.take(outcome, ofPayment: place) }
+    try await processor.act(on: &record) { $0.take(outcome, ofPayment: place) }
   }
 
   private func redeem(_ request: WebRequest, _ record: inout BillingRecord) async throws {
     let digest = Codes.digest(of: try GiftCode(request: request.json).code)
     guard let gift = try await codes.gift(digest) else { throw Problem.noCode }
     guard [nil, record.id].contains(gift.owner), !record.books.hasRedeemed(digest) else { throw Problem.codeUsed }
-    try await act(on: &record) { books in
+    try await processor.act(on: &record) { books in
       if !books.hasRedeemed(digest) { try books.claim(digest, in: gift.currency) }
     }
     guard record.books.hasRedeemed(digest) else { throw Problem.codeUsed }
@@ -180,18 +229,22 @@ extension BillingService {
     let url = try ReturnPath(request: request.json).url(for: request)
     var record = try await own(request)
     try record.restore.requireRunning()
-    try await takeCard(&record)
+    try await processor.takeCard(&record)
     let country = try await country(of: record.id)
     var moved = record.books
     try moved.countWish(weight: Self.setupWeight)
     moved.move(to: country)
     let currency = try moved.requireMarket().currency.code
     let known = record.books.standing.customerID
+    try await checks.admitCardPage(request, record)
+    let usable = methods.filter { $0 != .sepaDebit || currency == "EUR" }
+    let offered = store.level.allows(.morePaymentMethods) && !usable.isEmpty ? usable : [.card]
     let setup: CardSetup
     do {
-      setup = try await provider.beginSetup(for: record.id, customer: known, currency: currency, returnURL: url)
+      setup = try await provider.beginSetup(
+        for: record.id, customer: known, currency: currency, methods: offered, returnURL: url)
     } catch {
-      report(error, of: record.id)
+      processor.metrics.report(error, of: record.id)
       throw error
     }
     try await store.change(&record) {

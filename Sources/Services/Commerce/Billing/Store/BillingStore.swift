@@ -18,6 +18,8 @@ struct Tasks: StoredObject {
   var planStamp: Int64 = 0, mirroredStamp: Int64 = 0
   /// By subscriber, the last event that it has had.
   var told: [String: Int64] = [:]
+  /// The time of the last `RenewalInstruction` that the provider has.
+  var savedInstruction: Int64?
   /// Looks in a row that have left something undone.
   var stalls: Int64 = 0
   /// Its row in `billing_due`.
@@ -29,6 +31,7 @@ struct Tasks: StoredObject {
     member("plan_stamp", &planStamp)
     member("mirrored_stamp", &mirroredStamp)
     member("told", &told)
+    member("saved_instruction_ms", &savedInstruction)
     member("stalls", &stalls)
     member("due_ms", &dueMilliseconds)
     member("due_version", &dueVersion)
@@ -50,6 +53,12 @@ struct BillingRecord {
   var restore = RestoreState()
   /// Has the change written though it may change nothing, and the account put off until it is due next.
   var isLookedAt = false
+  /// Has a renewal that is due wait like any other task.
+  var hasProviderFailed = false
+
+  var unsavedInstruction: RenewalInstruction? {
+    books.standing.instruction.flatMap { $0.milliseconds == tasks.savedInstruction ? nil : $0 }
+  }
 }
 
 /// Loop-bound.
@@ -61,6 +70,8 @@ final class BillingStore {
   /// What a request leaves undone is taken up after so long; twice as long each time, up to 43 minutes.
   private static let taskMilliseconds: Int64 = 5000
   private static let maxDoublings: Int64 = 9
+  /// Webhooks and the comparison report a debit's outcome sooner.
+  private static let debitPollMilliseconds: Int64 = 86_400_000
   /// A day's renewals are spread over 20 of its hours.
   private static let spreadMilliseconds: UInt64 = 20 * 3_600_000
 
@@ -73,11 +84,15 @@ final class BillingStore {
   private let clock: any Clock
   /// Their names in `Tasks.told`.
   private let subscribers: [String]
+  private let policy: () -> BillingPolicy
+
+  var level: FeatureLevel { policy().level }
 
   init(
     session: QuorumSession, prices: Prices, restores: RestoreLog, shards: ScheduleShards, clock: any Clock,
-    subscribers: [String]
+    subscribers: [String], policy: @escaping () -> BillingPolicy
   ) {
+    self.policy = policy
     self.shards = shards
     due = DueTable(session: session)
     self.session = session
@@ -103,6 +118,7 @@ final class BillingStore {
   private func readPortions(_ id: UUID) async throws -> BillingRecord {
     var record = BillingRecord(
       id: id, books: Books(prices: try await prices.book(), nowMilliseconds: clock.wallMilliseconds))
+    record.books.policy = policy()
     record.restore = try await restores.state()
     record.books.seriesSuffix = record.restore.seriesSuffixes.last
     record.books.resumedSeconds = record.restore.clock.resumedSeconds
@@ -132,6 +148,13 @@ final class BillingStore {
   func standing(of id: UUID) async throws -> Standing? {
     let select = "SELECT body FROM \(Self.table) WHERE user_id = ? AND kind = 'account' AND n = 0"
     return try await strong.readCommitted(SimpleStatement(select, [.uuid(id)])).first?.body()
+  }
+
+  /// In token order.
+  func accounts(after last: UUID?, limit: Int) async throws -> [UUID] {
+    let range = last == nil ? "" : "WHERE token(user_id) > token(?) "
+    let select = "SELECT DISTINCT user_id FROM \(Self.table) \(range)LIMIT \(limit)"
+    return try await session.execute(select, last.map { [.uuid($0)] } ?? []).map { try $0.required("user_id") }
   }
 
   /// Reads the account's whole history.
@@ -222,7 +245,9 @@ final class BillingStore {
   /// Whether somebody outside its partition has yet to hear or to answer.
   func hasTasks(_ record: BillingRecord) -> Bool {
     let (books, standing) = (record.books, record.books.standing)
-    return books.pending != nil || !books.pendingRefunds.isEmpty || standing.claim != nil || standing.mustEnd != nil
+    if record.hasProviderFailed || record.unsavedInstruction != nil { return true }
+    return (books.pending != nil && !books.awaitsDebit) || !books.pendingRefunds.isEmpty || standing.claim != nil
+      || standing.mustEnd != nil
       || books.documents.contains { $0.serial == nil } || record.tasks.mirroredStamp < record.tasks.planStamp
       || standing.isErased && standing.customerID != nil || books.awaitsSavedCard
       || subscribers.contains { record.tasks.told[$0, default: 0] < standing.events }
@@ -233,9 +258,11 @@ final class BillingStore {
     let (now, isBusy) = (clock.wallMilliseconds, hasTasks(record))
     record.tasks.stalls = record.isLookedAt && isBusy ? min(record.tasks.stalls + 1, Self.maxDoublings) : 0
     // While a payment is pending or its card is looked up, its calendar waits.
-    let moments = [
+    let isWaiting = record.books.pending != nil || record.books.awaitsSavedCard || record.hasProviderFailed
+    let moments: [Int64?] = [
       isBusy ? now + Self.taskMilliseconds << record.tasks.stalls : nil,
-      record.books.pending == nil && !record.books.awaitsSavedCard ? record.books.nextMoment.map { max(now, $0) } : nil,
+      record.books.awaitsDebit ? now + Self.debitPollMilliseconds : nil,
+      isWaiting ? nil : record.books.nextMoment.map { max(now, $0) },
     ]
     let due = moments.compactMap(\.self).min()
     guard record.isLookedAt || due ?? .max < record.tasks.dueMilliseconds ?? .max else { return }
@@ -258,6 +285,8 @@ extension ResultRow {
 }
 
 extension BillingStore {
+  static var standings: AccountColumn { AccountColumn("body", of: tables[0], clustering: ["account"]) }
+
   static var hasAccounts: TableRead<Bool> {
     TableRead("SELECT user_id FROM marquee_strong.billing LIMIT 1") { $0.first != nil }
   }
@@ -287,10 +316,13 @@ extension BillingStore {
   ]
 }
 
-extension BillingService {
-  /// For a CQL client: every ledger entry of some accounts, as JSON in the field `body`.
-  /// - Parameter range: a condition on `token(user_id)`.
-  public static func selectEntries(in range: String) -> String {
+/// For a CQL client. Each row has its JSON in the field `body`, and `range` is a condition on `token(user_id)`.
+public enum LedgerQuery {
+  public static func entries(in range: String) -> String {
     "SELECT JSON body FROM marquee_strong.billing WHERE \(range) AND kind = 'entry' ALLOW FILTERING"
+  }
+
+  public static func documents(in range: String) -> String {
+    "SELECT JSON user_id, n, body FROM marquee_strong.billing WHERE \(range) AND kind = 'document' ALLOW FILTERING"
   }
 }

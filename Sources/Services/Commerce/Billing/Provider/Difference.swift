@@ -1,0 +1,103 @@
+// Something about the payment provider or the ledger that a person has to decide.
+
+import Base
+import Crypto
+import Ledger
+import Web
+
+public struct Difference: APIObject {
+  public enum Kind: String, APIValue, CaseIterable, Sendable {
+    case unmatched, credited, country
+    case ledgerBehind = "ledger_behind"
+    case fullRefund = "full_refund"
+    case fraudWarning = "fraud_warning"
+    case stripeSubscription = "stripe_subscription"
+  }
+
+  public static var blank: Self { Self() }
+  public var id = ""
+  public var kind = Kind.unmatched
+  public var account: UUID?
+  public var providerID: String?
+  public var text = ""
+  public var remedy = ""
+  public var foundMilliseconds: Int64 = 0
+
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("kind", &kind, "With unmatched, the ledger and the provider disagree about money.")
+    field("account", &account, "The account's user ID.")
+    field("provider_id", &providerID, "The provider's ID of the charge, refund or subscription.")
+    field("text", &text)
+    field("remedy", &remedy)
+    field("found_at_ms", &foundMilliseconds)
+  }
+}
+
+extension Difference {
+  /// - Parameter occasion: tells it from an earlier one about the same thing.
+  private init(
+    _ kind: Kind, _ account: UUID?, _ providerID: String?, occasion: String = "", text: String, remedy: String
+  ) {
+    let key = "\(kind.rawValue) \(account?.description ?? "") \(providerID ?? "") \(occasion)"
+    self.init(
+      id: Hex.encode(SHA256.digest(Array(key.utf8)).prefix(6)), kind: kind, account: account, providerID: providerID,
+      text: text, remedy: remedy)
+  }
+
+  static func strayCharge(_ id: String?, of account: UUID) -> Difference {
+    Difference(
+      .unmatched, account, id, text: "Stripe has a charge that fits no account's ledger.",
+      remedy: "Refund it at Stripe, unless another cluster uses this Stripe account.")
+  }
+
+  static func strayRefund(_ refund: ProviderTransaction) -> Difference {
+    Difference(
+      .unmatched, refund.account, refund.outcome.id, text: "Stripe has a refund that contradicts the ledger.",
+      remedy: "Compare Stripe's record with the account before you refund this customer again.")
+  }
+
+  static func credited(_ charge: ProviderTransaction) -> Difference {
+    Difference(
+      .credited, charge.account, charge.outcome.id,
+      text: "A recovered charge of \(Currency.text(charge.amount, in: charge.currency)) matches no invoice.",
+      remedy: "It is booked as credit. Ask the customer to check their plan, or refund it.")
+  }
+
+  static func ledgerBehind(on day: Day) -> Difference {
+    Difference(
+      .ledgerBehind, nil, nil, occasion: "\(day)",
+      text: "The ledger had gone back in time. Its missing charges are being recovered from Stripe.",
+      remedy: "Stop any other copy of this cluster. Tell your accountant that invoice numbers of the lost time recur.")
+  }
+
+  static func fullRefund(of charge: String, _ account: UUID) -> Difference {
+    Difference(
+      .fullRefund, account, charge, text: "The last payment was refunded in full at Stripe, and the plan still renews.",
+      remedy: "Cancel the subscription if the customer wanted to leave.")
+  }
+
+  static func fraudWarning(about charge: ProviderTransaction) -> Difference {
+    Difference(
+      .fraudWarning, charge.account, charge.outcome.id,
+      text: "The bank reports payment \(charge.payment) as likely fraud.",
+      remedy: "Refund it and cancel the subscription, before it is disputed.")
+  }
+
+  static func rival(_ subscription: ProviderSubscription, of account: UUID) -> Difference {
+    Difference(
+      .stripeSubscription, account, subscription.id, occasion: "\(subscription.periodEndSeconds)",
+      text: "Stripe still bills a subscription of this customer, so Marquee does not charge them.",
+      remedy: "Cancel it at Stripe, or resolve this as being for another product.")
+  }
+
+  /// Nil unless there is evidence of the country, and all of it contradicts the invoice.
+  static func countryConflict(in invoice: Document, of account: UUID) -> Difference? {
+    let evidence = [invoice.cardCountry, invoice.ipCountry].compactMap(\.self)
+    guard invoice.sign > 0, let other = evidence.first, !evidence.contains(invoice.country) else { return nil }
+    return Difference(
+      .country, account, nil, occasion: invoice.country + other,
+      text: "The customer is billed in \(invoice.country), but their bank or IP address is in \(other).",
+      remedy: "Ask where they live. To bill another country, cancel the subscription and have them subscribe again.")
+  }
+}
