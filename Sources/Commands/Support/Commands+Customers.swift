@@ -28,8 +28,9 @@ extension Command {
         ["customers", "import"], "Imports customers and their subscriptions from a CSV, xlsx or JSON file.",
         positions: ["FILE"], options: CustomerImportCommand.options,
         notes:
-          "The columns are email, name, country, language, plan, paid_until, stripe_customer and status. Only email is"
-          + " required. Nobody is charged until the paid-until day has passed, and it is safe to import a file twice."
+          "The columns are email, name, country, language, plan, paid_until, stripe_customer, status, amount, currency"
+          + " and interval. Only email is required. A live Stripe subscription overrides the file."
+          + " Nobody is charged until the paid-until day has passed, and it is safe to import a file twice."
       ) { try CustomerImportCommand($0).run() },
     ]
   }

@@ -8,6 +8,7 @@ import CustomerFiles
 import LocalSystem
 import Records
 import Text
+import Viewers
 import Web
 import World
 
@@ -18,6 +19,12 @@ final class CustomerImportCommand {
       OptionRule(name: "--invite", help: "Emails a link to set a password to each account that has not had one."),
       OptionRule(name: "--country", value: "CODE", help: "The country of rows that have none, such as GB."),
       OptionRule(name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Mail=email."),
+      OptionRule(name: "--values", value: "FIELD:A=B", help: "Maps a field's values, as in plan:price_1Q=monthly."),
+      OptionRule(
+        name: "--stop-stripe", help: "Takes over live Stripe subscriptions, which then end with their period."),
+      OptionRule(
+        name: "--trust-file",
+        help: "Lets FILE undo a cancellation at Stripe or in an earlier import, and bring a renewal forward."),
       OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first with customers)."),
       .encoding, .dateOrder,
     ]
@@ -25,6 +32,7 @@ final class CustomerImportCommand {
   private let path: String
   private let isDryRun: Bool
   private let invites: Bool
+  private let billingQuery: String
   private let client: APIClient
   private let problems = Findings()
   private let warnings = Findings()
@@ -35,6 +43,10 @@ final class CustomerImportCommand {
     isDryRun = arguments.has("--dry-run")
     invites = arguments.has("--invite")
     reader.columns = arguments.text("--columns") ?? ""
+    reader.values = arguments.text("--values") ?? ""
+    billingQuery =
+      (arguments.has("--stop-stripe") ? "&stop_stripe=true" : "")
+      + (arguments.has("--trust-file") ? "&trust_file=true" : "")
     reader.sheet = arguments.text("--sheet")
     reader.encoding = arguments.text("--encoding")
     reader.country = arguments.text("--country")
@@ -57,13 +69,15 @@ final class CustomerImportCommand {
   }
 
   private func send(_ customers: [ImportedCustomer]) throws -> CustomerImportReport {
-    let url = client.url("/customers/import?dry_run=\(isDryRun)&invite=\(invites)")
+    let url = client.url("/customers/import?dry_run=\(isDryRun)&invite=\(invites)" + billingQuery)
     let status = StatusLine()
     defer { status.finish() }
     var total = CustomerImportReport.blank
-    for start in stride(from: 0, to: customers.count, by: ImportedCustomer.maxBatch) {
+    let asksStripe = customers.contains { $0.stripeCustomer != nil }
+    let size = asksStripe ? ImportedCustomer.maxStripeBatch : ImportedCustomer.maxBatch
+    for start in stride(from: 0, to: customers.count, by: size) {
       if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / customers.count) }
-      let body: [UInt8] = customers[start...].prefix(ImportedCustomer.maxBatch).flatMap { $0.json.utf8 + [0x0A] }
+      let body: [UInt8] = customers[start...].prefix(size).flatMap { $0.json.utf8 + [0x0A] }
       do {
         let answer = try RealLoop.run { [client] world in
           var request = FetchRequest(
@@ -79,7 +93,20 @@ final class CustomerImportCommand {
     }
     for note in total.problems { problems.add(note.why, line: note.line) }
     for note in total.warnings { warnings.add(note.why, line: note.line) }
+    if total.ending > 1, total.renewals.isEmpty {
+      warnings.add(
+        "No subscription will renew. If you stopped them yourself, import an earlier export with --trust-file.")
+    }
     return total
+  }
+
+  private static func table(of renewals: [CustomerImportReport.Renewal]) -> [String] {
+    guard !renewals.isEmpty else { return [] }
+    let rows = renewals.sorted { ($0.day, $0.email) < ($1.day, $1.email) }.prefix(50).map {
+      [$0.email, $0.plan, $0.day, $0.amount, $0.interval.rawValue]
+    }
+    let more = renewals.count > rows.count ? ["and \(renewals.count - rows.count) more, which --json lists"] : []
+    return ["", "The next charges:", ""] + TextTable.lines([["email", "plan", "on", "amount", "every"]] + rows) + more
   }
 
   private func result(_ file: CustomerFile, _ total: CustomerImportReport) -> CommandResult {
@@ -87,6 +114,7 @@ final class CustomerImportCommand {
     let json = JSON.object([
       "dry_run": .bool(isDryRun), "created": .count(total.created), "existing": .count(total.existing),
       "subscriptions": .count(total.subscriptions), "invited": .count(total.invited), "refused": .count(refused),
+      "ending": .count(total.ending), "renewals": total.renewals.apiJSON,
       "problems": CustomerFile.Finding.all(of: problems).apiJSON,
       "warnings": CustomerFile.Finding.all(of: warnings).apiJSON,
     ])
@@ -97,11 +125,14 @@ final class CustomerImportCommand {
       }
       lines = ["Read as \(file.format). The first customers:", ""]
       lines += TextTable.lines([["email", "country", "plan", "paid until", "Stripe customer"]] + first)
+      lines += Self.table(of: total.renewals)
       lines += ["", "Nothing was changed. An import would give:"]
     }
     lines += TextTable.lines([
       ["new accounts", "\(total.created)"], ["existing accounts", "\(total.existing)"],
-      ["subscriptions", "\(total.subscriptions)"], ["invitations", "\(total.invited)"], ["refused rows", "\(refused)"],
+      ["subscriptions", "\(total.subscriptions)"], ["will renew", "\(total.renewals.count)"],
+      ["will end", "\(total.ending)"],
+      ["invitations", "\(total.invited)"], ["refused rows", "\(refused)"],
     ])
     return CommandResult(json, lines: lines, status: refused > 0 ? 1 : 0)
   }

@@ -3,9 +3,12 @@
 import Records
 
 enum CustomerField: String, CaseIterable {
-  case email, name, country, language, plan, status, renews, ignore
+  case email, name, country, language, plan, status, renews, amount, currency, interval, quantity, ignore
   case paidUntil = "paid_until"
   case stripeCustomer = "stripe_customer"
+  case stripeSubscription = "stripe_subscription"
+  case intervalCount = "interval_count"
+  case endedAt = "ended_at"
   case isEnding = "is_ending"
 
   /// Other headers for it, without spaces and punctuation.
@@ -16,7 +19,12 @@ enum CustomerField: String, CaseIterable {
     case .country: ["countrycode", "addresscountry", "billingcountry", "customercountry"]
     case .language: ["locale", "lang"]
     case .plan: ["planid", "planname", "subscriptionplan"]
-    case .status: ["subscriptionstatus"]
+    case .status: ["subscriptionstatus", "patronstatus"]
+    case .amount: ["planamount", "pledgeamount", "recurringamount"]
+    case .currency: ["plancurrency", "currencycode"]
+    case .interval: ["planinterval", "billinginterval", "billingperiod", "chargefrequency"]
+    case .endedAt: ["endedatutc"]
+    case .quantity, .intervalCount, .stripeSubscription: []
     case .renews: ["autorenew"]
     case .paidUntil: ["paidthrough", "currentperiodend", "currentperiodendutc", "expires", "expiresat"]
     case .stripeCustomer: ["stripecustomerid", "stripeid", "customerid"]
@@ -46,6 +54,14 @@ struct CustomerColumns {
   }
 
   subscript(header: String) -> CustomerField? { fields[Self.key(header)] }
+
+  /// Whether a header that is not understood may be about what a customer pays, or when.
+  static func concernsCharges(_ header: String) -> Bool {
+    let words = [
+      "amount", "price", "discount", "coupon", "tax", "balance", "renew", "charge", "cancel", "trial", "next",
+    ]
+    return words.contains { key(header).contains($0) }
+  }
 
   static func key(_ text: String) -> String { text.lowercased().filter { $0.isLetter || $0.isNumber } }
 }

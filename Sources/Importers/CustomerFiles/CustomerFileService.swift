@@ -29,6 +29,7 @@ public final class CustomerFileService: Service {
         summary: "Reads a CSV, xlsx or JSON file of customers, without importing it.", body: .binary,
         query: [
           RouteField("columns", .string, isRequired: false, "Maps columns to fields, as in Mail=email,Notes=ignore."),
+          RouteField("values", .string, isRequired: false, "Maps values, as in plan:price_1Q=monthly,country:Eire=IE."),
           RouteField("sheet", .string, isRequired: false, "A workbook's sheet. Default: the first with customers."),
           RouteField("encoding", .string, isRequired: false, "Such as WINDOWS-1252. Default: detected."),
           RouteField("date_order", .oneOf(["dmy", "mdy"]), isRequired: false, "How 03/04/2027 is to be read."),
@@ -46,6 +47,7 @@ public final class CustomerFileService: Service {
   private static func reader(_ query: RequestValue) throws(Problem) -> CustomerReader {
     var reader = CustomerReader()
     reader.columns = try query.optional("columns")?.text(maxBytes: 4096) ?? ""
+    reader.values = try query.optional("values")?.text(maxBytes: 4096) ?? ""
     reader.sheet = try query.optional("sheet")?.text()
     reader.encoding = try query.optional("encoding")?.text(maxBytes: 40)
     reader.dateOrder = TypedDate.Order(rawValue: try query.optional("date_order")?.oneOf(["dmy", "mdy"]) ?? "")

@@ -11,6 +11,8 @@ public struct CustomerReader: Sendable {
 
   /// As in `Mail=email,Notes=ignore`.
   public var columns = ""
+  /// As in `plan:price_1Q=monthly`.
+  public var values = ""
   public var sheet: String?
   public var encoding: String?
   public var dateOrder: TypedDate.Order?
@@ -41,6 +43,7 @@ public struct CustomerReader: Sendable {
     at path: String, describing file: inout CustomerFile, problems: Findings, warnings: Findings
   ) throws -> [CustomerRow] {
     let mapping = try CustomerColumns(columns)
+    let replacements = try CustomerValues(values)
     let layout = RecordLayout(
       headerAdvice: "Name one column email, or pass --columns NAME=email.", listNames: ["customers", "users", "data"]
     ) { $0.contains { mapping[$0] == .email } }
@@ -64,6 +67,7 @@ public struct CustomerReader: Sendable {
       do throws(CustomerRow.Refusal) {
         for (field, cell) in zip(fields, record.cells) where field != .ignore { try row.set(field, to: cell) }
       } catch { return problems.add(error.message, line: record.line) }
+      replacements.apply(to: &row)
       rows.append(row)
       bytes += row.texts.values.reduce(0) { $0 + $1.utf8.count }
       guard rows.count <= Self.maxRows, bytes <= Self.maxTextBytes else {
@@ -74,6 +78,9 @@ public struct CustomerReader: Sendable {
     let unknown = shown.map(\.name).filter { mapping[$0] == nil }
     if !unknown.isEmpty {
       warnings.add("Ignored columns: \(unknown.joined(separator: ", ")). To use one, pass --columns.")
+    }
+    for name in unknown where CustomerColumns.concernsCharges(name) {
+      warnings.add("The column \"\(name)\" may be about charges, and is not used. Check the renewals of a dry run.")
     }
     return rows
   }
@@ -96,7 +103,13 @@ public struct CustomerReader: Sendable {
     _ customers: [ImportedCustomer], problems: Findings, warnings: Findings
   ) -> [ImportedCustomer] {
     var seen: Set<ImportedCustomer> = []
+    // An export of subscriptions also lists those that a customer had before.
+    let lastDays = Dictionary(customers.lazy.map { ($0.email, $0.paidUntil ?? "") }, uniquingKeysWith: max)
     let distinct = customers.filter { customer in
+      if customer.isEnding == true, (customer.paidUntil ?? "") < lastDays[customer.email, default: ""] {
+        warnings.add("The customer has a later subscription, so this row is skipped.", line: customer.line)
+        return false
+      }
       var content = customer
       content.line = nil
       if seen.insert(content).inserted { return true }

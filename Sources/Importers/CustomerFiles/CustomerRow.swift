@@ -12,12 +12,15 @@ struct CustomerRow {
     var example: String?
   }
 
-  private static let renewing: Set = ["active", "trial", "trialing", "trialling", "enabled", "subscribed", "paid"]
+  private static let trial: Set = ["trial", "trialing", "trialling", "intrial"]
+  private static let renewing = trial.union(["active", "activepatron", "enabled", "subscribed", "paid"])
   private static let ending: Set = ["ending", "cancelled", "canceled", "nonrenewing", "pendingcancellation"]
   /// Their current period was not paid for.
   private static let lapsed: Set = [
     "pastdue", "unpaid", "incomplete", "incompleteexpired", "paused", "expired", "inactive", "disabled", "refunded",
+    "onhold", "churned", "declinedpatron", "formerpatron",
   ]
+  private static let months = ["month": 1, "monthly": 1, "year": 12, "yearly": 12, "annual": 12, "annually": 12]
   private static let flags = ["true": true, "yes": true, "1": true, "false": false, "no": false, "0": false]
 
   let line: Int
@@ -42,18 +45,30 @@ struct CustomerRow {
   }
 
   func customer(dateOrder: TypedDate.Order?, warnings: Findings) throws(Refusal) -> ImportedCustomer {
-    var values = texts.filter { [.email, .plan, .stripeCustomer].contains($0.key) }
+    var values = texts.filter { [.email, .plan, .stripeCustomer, .stripeSubscription].contains($0.key) }
     values[.name] = texts[.name].map(Self.profileName)
     values[.country] = texts[.country].map { $0.uppercased() == "UK" ? "GB" : $0.uppercased() }
     values[.language] = texts[.language].map { String($0.map { $0 == "_" ? "-" : $0 }) }
     let status = CustomerColumns.key(texts[.status] ?? "active")
-    if Self.lapsed.contains(status) {
+    if texts[.endedAt] != nil {
+      guard !Self.renewing.contains(status) || texts[.status] == nil else {
+        throw refusal(.endedAt, "The subscription has ended, but its status says that it renews. Correct either.")
+      }
+      warnings.add("The subscription has ended, so the account gets no plan.", line: line, example: texts[.endedAt])
+      values[.plan] = nil
+    } else if Self.lapsed.contains(status) {
       warnings.add("The subscription is not paid up, so the account gets no plan.", line: line, example: texts[.status])
       values[.plan] = nil
     } else if Self.renewing.contains(status) || Self.ending.contains(status) {
       values[.paidUntil] = try paidUntil(dateOrder)
+      values[.amount] = try amount()
+      values[.currency] = texts[.currency]?.uppercased()
+      values[.interval] = try interval()
+      if values[.plan] == nil, values[.stripeCustomer] == nil, (values[.amount] ?? "0") != "0" {
+        throw refusal(.amount, "The customer pays, but the row has no plan.")
+      }
     } else {
-      throw refusal(.status, "Expected active, trial, cancelled, past_due, paused or expired.")
+      throw refusal(.status, "Expected active, trial, cancelled, past_due, paused or expired. --values maps others.")
     }
     var customer: ImportedCustomer
     do {
@@ -61,12 +76,41 @@ struct CustomerRow {
       customer = try ImportedCustomer(request: RequestValue(.object(members)))
     } catch {
       let field = CustomerField(rawValue: String(error.pointer?.dropFirst() ?? ""))
-      throw Refusal(message: error.asRowProblem, example: field.flatMap { texts[$0] })
+      let hint = field == .country ? " --values maps names, as in country:Ireland=IE." : ""
+      throw Refusal(message: error.asRowProblem + hint, example: field.flatMap { texts[$0] })
     }
     customer.line = line
     let renews = try flag(.renews)
     if try flag(.isEnding) == true || renews == false || !Self.renewing.contains(status) { customer.isEnding = true }
+    if texts[.endedAt] != nil { customer.isEnding = true }
+    if Self.trial.contains(status) { customer.isTrial = true }
     return customer
+  }
+
+  /// With a decimal point, and without trailing zeros.
+  private func amount() throws(Refusal) -> String? {
+    guard Double(texts[.quantity] ?? "1") == 1 else {
+      throw refusal(.quantity, "Expected 1. Put the customer's total into the amount instead.")
+    }
+    guard let text = texts[.amount] else { return nil }
+    // Three digits after a separator could also be thousands, unless the currency has three decimals.
+    let hasMils = ["BHD", "JOD", "KWD", "OMR", "TND"].contains(texts[.currency]?.uppercased())
+    guard let match = text.wholeMatch(of: /([0-9]{1,12})(?:[.,]([0-9]{1,3}))?/), match.2?.count != 3 || hasMils else {
+      throw refusal(.amount, "Expected a number such as 6.99, without a currency or a thousands separator.")
+    }
+    var decimals = match.2 ?? ""
+    while decimals.last == "0" { decimals.removeLast() }
+    return decimals.isEmpty ? String(match.1) : "\(match.1).\(decimals)"
+  }
+
+  private func interval() throws(Refusal) -> String? {
+    guard texts[.interval] != nil || texts[.intervalCount] != nil else { return nil }
+    let unit = Self.months[CustomerColumns.key(texts[.interval] ?? "")] ?? 0
+    switch Double(unit) * (Double(texts[.intervalCount] ?? "1") ?? 0) {
+    case 1: return "month"
+    case 12: return "year"
+    default: throw refusal(.interval, "Expected one month or one year. --values maps other words.")
+    }
   }
 
   private static func profileName(_ text: String) -> String {

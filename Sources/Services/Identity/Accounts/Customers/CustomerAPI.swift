@@ -2,6 +2,7 @@
 
 import AccountRecords
 import Base
+import Viewers
 import Web
 
 public struct Customer: APIListItem {
@@ -49,6 +50,8 @@ public struct ImportedCustomer: APIObject, Hashable, Sendable {
   public static var blank: Self { Self() }
   /// In one request.
   public static let maxBatch = 200
+  /// Where Stripe is asked about each, at a limited rate.
+  public static let maxStripeBatch = 50
   /// In its file.
   public var line: Int?
   var address = EmailAddress.blank
@@ -59,6 +62,11 @@ public struct ImportedCustomer: APIObject, Hashable, Sendable {
   public var paidUntil: String?
   public var stripeCustomer: String?
   public var isEnding: Bool?
+  public var isTrial: Bool?
+  public var stripeSubscription: String?
+  public var amount: String?
+  public var currency: String?
+  public var interval: PlanTerms.Interval?
 
   public var email: String { address.text }
 
@@ -72,6 +80,13 @@ public struct ImportedCustomer: APIObject, Hashable, Sendable {
     field("paid_until", &paidUntil) { try $0.text(maxBytes: 10) }
     field("stripe_customer", &stripeCustomer) { try $0.identifier() }
     field("is_ending", &isEnding)
+    field("is_trial", &isTrial)
+    field("stripe_subscription", &stripeSubscription, "This service's among the customer's, or none.") {
+      try $0.identifier()
+    }
+    field("amount", &amount, "The price of one interval, such as 3.99.") { try $0.text(maxBytes: 20) }
+    field("currency", &currency) { try $0.identifier(maxBytes: 3) }
+    field("interval", &interval)
   }
 
   public func validate(_ request: RequestValue) throws(Problem) {
@@ -91,19 +106,40 @@ public struct CustomerImportReport: APIObject {
     }
   }
 
+  public struct Renewal: APIObject {
+    public static var blank: Self { Self() }
+    public var email = ""
+    public var plan = ""
+    public var interval = PlanTerms.Interval.month
+    public var amount = ""
+    public var day = ""
+
+    public mutating func list(_ field: inout APIFields) {
+      field("email", &email)
+      field("plan", &plan)
+      field("interval", &interval)
+      field("amount", &amount, "With tax, such as EUR 6.99.")
+      field("day", &day, format: "date")
+    }
+  }
+
   public static var blank: Self { Self() }
   public var created = 0
   public var existing = 0
   public var subscriptions = 0
   public var invited = 0
+  public var ending = 0
+  public var renewals: [Renewal] = []
   public var problems: [Note] = []
   public var warnings: [Note] = []
 
   public mutating func list(_ field: inout APIFields) {
     field("created", &created, "New accounts.")
     field("existing", &existing, "Customers who already had an account.")
-    field("subscriptions", &subscriptions, "Subscriptions that were taken over or extended.")
+    field("subscriptions", &subscriptions, "Subscriptions that were taken over, extended or corrected.")
     field("invited", &invited, "Invitations that were queued.")
+    field("ending", &ending, "Subscriptions that will not renew.")
+    field("renewals", &renewals, "What each of the others will next be charged.")
     field("problems", &problems, "The customers that were refused.")
     field("warnings", &warnings)
   }
@@ -113,6 +149,8 @@ public struct CustomerImportReport: APIObject {
     existing += other.existing
     subscriptions += other.subscriptions
     invited += other.invited
+    ending += other.ending
+    renewals += other.renewals
     problems += other.problems
     warnings += other.warnings
   }

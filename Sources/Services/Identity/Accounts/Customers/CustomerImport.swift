@@ -15,6 +15,7 @@ struct CustomerImport {
     var isDryRun: Bool
     var invites: Bool
     var keys: EmailKeys
+    var billing: ImportedSubscription.Options
   }
 
   private static let maxBodyBytes = 512 << 10
@@ -39,6 +40,10 @@ struct CustomerImport {
       query: [
         RouteField("dry_run", .boolean, isRequired: false, "If true, nothing is changed."),
         RouteField("invite", .boolean, isRequired: false, "If true, each imported account is invited once by email."),
+        RouteField("stop_stripe", .boolean, isRequired: false, "If true, live Stripe subscriptions are taken over."),
+        RouteField(
+          "trust_file", .boolean, isRequired: false,
+          "If true, a row may undo a cancellation at Stripe or in an earlier import, or bring a renewal forward."),
       ],
       answers: [
         (200, "What was done, or would be."), (400, "The query is malformed, or there are too many lines."),
@@ -54,9 +59,13 @@ struct CustomerImport {
       throw Problem.badRequest("Send at most \(ImportedCustomer.maxBatch) customers in one request.")
     }
     guard queue.isSharded, !areUsersMigrating() else { throw AccountFailure.upgrading }
+    var billing = ImportedSubscription.Options()
+    billing.stopsStripe = try request.query.optional("stop_stripe")?.boolean() ?? false
+    billing.trustsFile = try request.query.optional("trust_file")?.boolean() ?? false
     let options = Options(
       isDryRun: try request.query.optional("dry_run")?.boolean() ?? false,
-      invites: try request.query.optional("invite")?.boolean() ?? false, keys: try await addresses.keys())
+      invites: try request.query.optional("invite")?.boolean() ?? false, keys: try await addresses.keys(),
+      billing: billing)
     guard sendsEmail || !options.invites else { throw AccountFailure.noMailServer }
     RequestContext.current?.subject = "\(lines.count) customers" + (options.isDryRun ? " (dry run)" : "")
     let reports = try await queue.world.spawner.mapInBatches(Array(lines.indices)) { index -> CustomerImportReport in
@@ -77,14 +86,13 @@ struct CustomerImport {
     let userID = options.keys.importedID(of: customer.address)
     let user = try await available.read(UserTable.user(userID))
     let isNew = try user?.email == nil
-    var subscription = subscription(of: customer)
-    if subscription == nil, customer.isEnding == true, !isNew {
-      subscription = try await cancellation(of: userID, in: customer.country ?? user?.country)
+    var prepared: PreparedImport?
+    if customer.plan != nil || customer.stripeCustomer != nil || (customer.isEnding == true && !isNew) {
+      prepared = try await seller?.prepare(subscription(of: customer, options), for: userID)
     }
-    var result: ImportedSubscription.Result?
-    if let subscription { result = try await seller?.check(subscription) }
+    var result = prepared?.result
     let claims = seller.map { StripeCustomerClaims(addresses: addresses, keys: options.keys, seller: $0) }
-    let claim = result == .adopted ? try await claims?.check(subscription?.customerID, for: userID) : nil
+    let claim = try await claims?.check(customer.stripeCustomer, for: userID)
     if isNew, try await !create(customer, userID, options) {
       // Anybody can sign up with an email address, so such an account must not be given the customer's card.
       warn("An account that was not imported has this email address. It is left unchanged.")
@@ -93,12 +101,17 @@ struct CustomerImport {
     }
     if isNew { report.created = 1 } else { report.existing = 1 }
 
-    if let subscription, !options.isDryRun {
+    if let prepared, !options.isDryRun {
       if let claim { try await claims?.take(claim, for: userID) }
-      result = try await seller?.adopt(subscription, for: userID)
-    } else if result == .adopted, !isNew, let known = try await seller?.subscription(of: userID) {
-      let cancels = customer.isEnding == true && !known.isEnding
-      result = known.paidUntil.map { cancels || $0 < (customer.paidUntil ?? "") } == true ? .extended : .unchanged
+      result = try await prepared.apply()
+    }
+    prepared?.warnings.forEach(warn)
+    if prepared?.isEnding == true { report.ending = 1 }
+    if let next = prepared?.nextCharge {
+      report.renewals = [
+        .init(
+          email: customer.email, plan: next.terms.id, interval: next.terms.interval, amount: next.amount, day: next.day)
+      ]
     }
     if result == .adopted || result == .extended { report.subscriptions = 1 }
     if result == .expired { warn("The paid-until date has passed. The import gives no plan, and charges nothing.") }
@@ -107,21 +120,19 @@ struct CustomerImport {
     return report
   }
 
-  private func subscription(of customer: ImportedCustomer) -> ImportedSubscription? {
-    guard let plan = customer.plan, customer.isEnding != true || customer.paidUntil != nil else { return nil }
-    var subscription = ImportedSubscription(
-      plan: plan, country: customer.country, paidUntil: customer.paidUntil, customerID: customer.stripeCustomer)
+  private func subscription(of customer: ImportedCustomer, _ options: Options) -> ImportedSubscription {
+    var subscription = ImportedSubscription()
+    subscription.plan = customer.plan
+    subscription.country = customer.country
+    subscription.paidUntil = customer.paidUntil
+    subscription.customerID = customer.stripeCustomer
+    subscription.subscriptionID = customer.stripeSubscription
     subscription.isEnding = customer.isEnding ?? false
-    return subscription
-  }
-
-  /// Stops the renewal of an earlier import, for a row that no longer has a plan or a date.
-  private func cancellation(of userID: UUID, in country: String?) async throws -> ImportedSubscription? {
-    guard let known = try await seller?.subscription(of: userID), known.state == "active", !known.isEnding,
-      let lastDay = known.paidUntil
-    else { return nil }
-    var subscription = ImportedSubscription(plan: known.terms.id, country: country, paidUntil: lastDay, customerID: nil)
-    subscription.isEnding = true
+    subscription.isTrial = customer.isTrial ?? false
+    subscription.amount = customer.amount
+    subscription.currency = customer.currency
+    subscription.interval = customer.interval
+    subscription.options = options.billing
     return subscription
   }
 
