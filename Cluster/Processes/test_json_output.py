@@ -32,6 +32,8 @@ NOT_RUN_HERE.add("index verify")
 NOT_RUN_HERE.add("staff confirm")
 # It needs a job that has failed halfway; test_long_titles.py reads its JSON.
 NOT_RUN_HERE.add("job retry")
+# It needs a difference; test_stripe.py reads its JSON.
+NOT_RUN_HERE.add("billing resolve")
 # test_crashes.py reads its JSON.
 NOT_RUN_HERE.add("bug-report")
 
@@ -252,7 +254,12 @@ def customers(user):
     for line in (
         *(f"billing {word} {EMAIL}" for word in ("show", "why", "replay")),
         *(f"billing skip {EMAIL} 1", "billing prices", "billing promotion WINTER 25 3", "billing gift 20.00 EUR"),
-        *(f"account {word} {EMAIL}" for word in ("show", "why", "sign-out", "erase")),
+        *(f"billing {word} {EMAIL} --reason test" for word in ("cancel", "reactivate")),
+        *(f"billing change {EMAIL} premium --reason test", f"billing cancel {EMAIL} --now --reason test"),
+        *(f"billing grant {EMAIL} basic 3 --reason test", "billing promotions", "billing end-promotion WINTER"),
+        *(f"billing {word} 2020-01-01 2100-01-01" for word in ("tax", "invoices")),
+        "billing differences",
+        *(f"account {word} {EMAIL}" for word in ("show", "why", "bounce", "clear-bounce", "sign-out", "erase")),
         *("customers list", "customers export", "reports viewing", "reports subscribers"),
         *("staff list", "staff remove sam"),
     ):

@@ -27,13 +27,17 @@ extension Command {
     }
     let after = OptionRule(
       name: "--after", value: "N", help: "Sends only events after this sequence number (default: all).")
+    let now = OptionRule(name: "--now", help: "Ends it at once, and credits the unused days.")
+    let additional = OptionRule(name: "--additional", help: "Refunds even if Stripe has refunded the same amount.")
     return [
       command(
         "show", "Shows an account's subscription, invoices and payments.",
         notes: "For a deleted account, pass its user ID instead of the email address."
       ) { try $0.overview() },
       command("why", "Shows an account's billing history and explains each charge.") { try $0.history() },
-      command("refund", "Refunds all or part of a payment.", ["PAYMENT", "[AMOUNT]"], [reason], notes: fourEyes) {
+      command(
+        "refund", "Refunds all or part of a payment.", ["PAYMENT", "[AMOUNT]"], [reason, additional], notes: fourEyes
+      ) {
         try $0.adjust(.refund)
       },
       command("credit", "Credits an amount against future invoices.", ["AMOUNT"], [reason], notes: fourEyes) {
@@ -41,6 +45,18 @@ extension Command {
       },
       command("extend", "Adds free days to a subscription.", ["DAYS"], [reason], notes: fourEyes) {
         try $0.adjust(.moreDays)
+      },
+      command("cancel", "Cancels a subscription at the end of its period.", [], [reason, now]) {
+        try $0.changeSubscription($0.arguments.has(now.name) ? .cancelNow : .cancel)
+      },
+      command("reactivate", "Resumes a subscription that is set to end or to pause.", [], [reason]) {
+        try $0.changeSubscription(.resume)
+      },
+      command("change", "Changes a subscription's plan from its next period on.", ["PLAN"], [reason]) {
+        try $0.changeSubscription(.changePlan)
+      },
+      command("grant", "Gives a plan for some days, without a charge.", ["PLAN", "DAYS"], [reason], notes: fourEyes) {
+        try $0.changeSubscription(.grant)
       },
       command("approve", "Approves another staff member's refund, credit or extension.", ["ADJUSTMENT"]) {
         try $0.review(isApproved: true)
@@ -89,7 +105,10 @@ private struct Customer {
       ]
     }
     let payments = zip(1..., [Payment](JSON.array(all.payments)) ?? []).map { place, one in
-      let refunds = one.refunds.map { "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)" }
+      let refunds = one.refunds.map {
+        "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)"
+          + ($0.isExternal == true ? " at Stripe" : "")
+      }
       let remarks = [one.failure, one.dispute.map { "dispute \($0.rawValue)" }].compactMap(\.self) + refunds
       let invoice = documents[place: one.invoice]?.number ?? ""
       return [
@@ -101,7 +120,7 @@ private struct Customer {
       (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
     ]
     let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
-    return CommandResult(answer, ([summary(all.standing)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
+    return CommandResult(answer, ([summary(all)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   /// A table, if there are any.
@@ -113,7 +132,8 @@ private struct Customer {
     return rows.isEmpty ? [] : [TextTable.lines([heads] + rows).joined(separator: "\n")]
   }
 
-  private func summary(_ standing: Standing) -> String {
+  private func summary(_ all: CustomerBilling) -> String {
+    let standing = all.standing
     var words = ["\(id) in \(standing.country ?? "no country"): no subscription"]
     if let one = standing.subscription, one.state != .cancelled {
       let next =
@@ -123,15 +143,18 @@ private struct Customer {
       let smaller = one.nextTerms.map { " as \($0.id)" } ?? ""
       words = [
         "\(id) in \(standing.country ?? ""): \(one.terms.id), \(one.state.rawValue)",
-        "\(next) on \(one.nextDay)\(smaller)",
+        "\(next) on \(one.nextDay)\(smaller)" + (all.renewal.map { " for \($0.amountText)" } ?? ""),
       ]
     }
-    words += standing.card.map { ["\($0.brand) card \($0.lastDigits)"] } ?? []
+    words += standing.card.map { ["\($0.brand) \($0.kind == .card ? "card " : "")\($0.lastDigits)"] } ?? []
     words += standing.credit.filter { $0.value != 0 }.map { "credit \(Currency.text($0.value, in: $0.key))" }.sorted()
     return words.joined(separator: "; ")
   }
 
   private static func words(_ one: Adjustment) -> String {
+    if one.kind == .grant { return "grant of \(one.planID ?? "") for \(one.amount) days" }
+    if one.kind == .changePlan { return "change to \(one.planID ?? "")" }
+    guard one.kind.hasAmount else { return one.kind.rawValue.replacing("_", with: " ") }
     let amount = one.kind == .moreDays ? "\(one.amount) days" : Currency.text(one.amount, in: one.currency)
     return "\(one.kind.rawValue) of \(amount)" + (one.payment.map { " of payment \($0)" } ?? "")
   }
@@ -165,12 +188,34 @@ private struct Customer {
         ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
         : try Command.amount(text, in: currency ?? "")
     }
+    if kind == .refund, arguments.has("--additional") { body.isAdditional = true }
+    return try send(body) { after in
+      guard after.refundable[place: body.payment.map { Int64($0) }] == 0, let renewal = after.renewal else {
+        return nil
+      }
+      return "it still renews on \(renewal.day); to stop that, run `marquee billing cancel \(arguments.words[0]) --now`"
+    }
+  }
+
+  func changeSubscription(_ kind: Adjustment.Kind) throws -> CommandResult {
+    var body = AdjustmentRequest.blank
+    body.kind = kind
+    body.reason = arguments.text("--reason") ?? ""
+    body.planID = arguments.words.dropFirst().first
+    if kind == .grant { body.amount = Int64(try arguments.integer(word: 2, called: "DAYS", in: 1...366)) }
+    return try send(body) { summary($0) }
+  }
+
+  /// - Parameter note: says what follows from it, given the account afterwards.
+  private func send(_ body: AdjustmentRequest, note: (CustomerBilling) -> String?) throws -> CommandResult {
     let answer = try ask(.post, "/adjustments", body)
     let numbered = NumberedAdjustment(answer) ?? NumberedAdjustment()
     let made = numbered.adjustment
     let number = numbered.number
     let pending = "needs another staff member to run `marquee billing approve \(arguments.words[0]) \(number)`"
-    return CommandResult(answer, "\(Self.words(made)): \(made.state == .waiting ? pending : "done")")
+    let outcome = "\(Self.words(made)): \(made.state == .waiting ? pending : "done")"
+    let after = (try? ask(.get, "")).flatMap { note(CustomerBilling(response: $0)) }
+    return CommandResult(answer, lines: [outcome, after].compactMap(\.self))
   }
 
   func review(isApproved: Bool) throws -> CommandResult {

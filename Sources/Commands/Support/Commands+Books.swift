@@ -1,37 +1,34 @@
-// `marquee billing`: prices and codes for operators; the audit and statements, which read the tables over CQL.
+// `marquee billing`: prices and codes, for operators.
 
 import Base
 import Billing
 import CLI
-import Checkers
-import Client
 import Connect
-import Frames
 import Ledger
 import LocalSystem
-import Node
-import Ring
 import World
 
 extension Command {
-  private static let cqlLogin = [ConnectionSetting.user.option, ConnectionSetting.passwordFile.option]
+  private static let onDay = OptionRule(
+    name: "--on", value: "DAY", help: "Shows the version that is in effect on this day (default: today).")
 
   public static var priceCommands: [Command] {
     [
       .remote(
-        ["billing", "prices"], "Prints the newest price book, or publishes the one in FILE.", positions: ["[FILE]"],
+        ["billing", "prices"], "Prints the price book in effect, or publishes the one in FILE.", positions: ["[FILE]"],
         options: [
           OptionRule(name: "--dry-run", help: "Shows how FILE is understood, without publishing it."),
           OptionRule(name: "--now", help: "Makes FILE take effect at once, whatever its `from` says."),
+          onDay,
           OptionRule(name: "--encoding", value: "NAME", help: "The encoding of FILE (default: detected)."),
         ],
         notes:
           "FILE lists the plans and their prices, in minor units such as cents. It takes effect on its `from`, which is"
-          + " `now` or a day at least two days ahead, and also applies to renewals. With the test provider, this"
-          + " command prints an example.",
+          + " `now` or a day at least two days ahead, and reaches renewals after a notice. With the test provider,"
+          + " this command prints an example.",
         prices),
-      .remote(["billing", "plans"], "Lists the plans of the newest price book, with their limits and prices.") {
-        let book = try newestPrices($0)
+      .remote(["billing", "plans"], "Lists the plans in effect, with their limits and prices.", options: [onDay]) {
+        let book = try currentPrices($0)
         let version = try PriceBook.Version(checking: book)
         let tables = TextTable.lines(version.planSummary) + [""] + TextTable.lines(version.summary)
         return CommandResult(book, lines: tables + ["these prices apply from \(version.from)"])
@@ -45,16 +42,27 @@ extension Command {
         ["billing", "promotion"], "Creates a code for a percentage off the first months.",
         positions: ["CODE", "PERCENT", "MONTHS"],
         options: [
-          OptionRule(name: "--until", value: "DAY", help: "The first day on which the code is no longer accepted.")
-        ]
+          OptionRule(name: "--until", value: "DAY", help: "The first day on which the code is no longer accepted."),
+          OptionRule(name: "--max-uses", value: "N", help: "How many accounts may use the code (default: any number)."),
+        ], notes: "To change a code's limits, repeat it with the same discount."
       ) { arguments in
         var body = PromotionRequest.blank
         body.code = arguments.words[0]
         body.percent = try arguments.integer(word: 1, called: "PERCENT", in: 1...100)
         body.months = try arguments.integer(word: 2, called: "MONTHS", in: 1...36)
         body.until = arguments.text("--until")
+        if arguments.has("--max-uses") {
+          body.maxUses = try arguments.integer("--max-uses", in: 1...1_000_000, default: 1)
+        }
         let promotion = try billing(.post, "/promotions", arguments, body.requestJSON)
         return CommandResult(promotion, Promotion(promotion)?.code ?? "")
+      },
+      .remote(["billing", "promotions"], "Lists the promotion codes.", promotions),
+      .remote(
+        ["billing", "end-promotion"], "Ends a promotion code. Its users keep their discount.", positions: ["CODE"]
+      ) {
+        let ended = try billing(.delete, "/promotions/\(inPath($0.words[0]))", $0, nil, scope: "support")
+        return CommandResult(ended, "\(Promotion(ended)?.code ?? "") is no longer accepted")
       },
       .remote(["billing", "gift"], "Creates a single-use gift code.", positions: ["AMOUNT", "CURRENCY"]) { arguments in
         var body = GiftRequest.blank
@@ -63,22 +71,8 @@ extension Command {
         let gift = try billing(.post, "/gifts", arguments, body.requestJSON)
         return CommandResult(gift, GiftCode(response: gift).code)
       },
-      .remote(
-        ["billing", "audit"], "Checks the whole ledger for discrepancies.",
-        options: LedgerScanOptions.rules + cqlLogin,
-        notes:
-          "Reads the billing tables over CQL, and is safe while billing is running. Exits with 1 if it finds a"
-          + " discrepancy; operations in progress are only listed.",
-        audit),
-      .remote(
-        ["billing", "statement"], "Shows the ledger's balances for a period.", positions: ["FROM", "UNTIL"],
-        options: LedgerScanOptions.rules + cqlLogin,
-        notes:
-          "FROM and UNTIL are days such as 2026-12-01; UNTIL is exclusive. Debits are positive and revenue is"
-          + " negative. Revenue is recognized daily. Reads the billing tables over CQL.",
-        statement),
       resumeBillingCommand,
-    ]
+    ] + ledgerCommands + differenceCommands
   }
 
   static func billing(
@@ -107,17 +101,40 @@ extension Command {
     return amount
   }
 
-  private static func newestPrices(_ arguments: Arguments) throws -> JSON {
-    guard let newest = PriceBookVersions(response: try billing(.get, "/prices", arguments, nil)).versions.last else {
+  private static func promotions(_ arguments: Arguments) throws -> CommandResult {
+    let answer = try billing(.get, "/promotions", arguments, nil, scope: "support")
+    let rows = PromotionList(response: answer).promotions.map { json -> [String] in
+      let promotion = Promotion(json) ?? Promotion()
+      let uses = promotion.maxUses.map { "\(json["uses"]?.integer ?? 0) of \($0)" } ?? "no limit"
+      let end = promotion.isEnded == true ? "ended" : promotion.until?.description
+      return [promotion.code, "\(promotion.percent)%", "\(promotion.months)", uses, end ?? "-"]
+    }
+    if rows.isEmpty { return CommandResult(answer, "there are no promotions") }
+    return CommandResult(answer, lines: TextTable.lines([["CODE", "DISCOUNT", "MONTHS", "USES", "UNTIL"]] + rows))
+  }
+
+  private static func publishedPrices(_ arguments: Arguments) throws -> PriceBookVersions {
+    PriceBookVersions(response: try billing(.get, "/prices", arguments, nil))
+  }
+
+  private static func currentPrices(_ arguments: Arguments) throws -> JSON {
+    let published = try publishedPrices(arguments)
+    guard let day = Day((arguments.text(onDay.name) ?? published.today).json)?.description else {
+      throw UsageFailure(message: "--on must be a day such as 2027-04-03")
+    }
+    guard let book = published.versions.last(where: { $0.firstDay <= day }) ?? published.versions.first else {
       throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
     }
-    return newest
+    for later in published.days(after: book.firstDay) {
+      Console.error("another version takes effect on \(later); --on \(later) shows it\n")
+    }
+    return book
   }
 
   private static func prices(_ arguments: Arguments) throws -> CommandResult {
     guard let path = arguments.words.first else {
-      let newest = try newestPrices(arguments)
-      return CommandResult(newest, newest.text)
+      let book = try currentPrices(arguments)
+      return CommandResult(book, book.text)
     }
     let file = try PriceBookFile(path: path, encoding: arguments.text("--encoding"))
     if let encoding = file.guessedEncoding {
@@ -132,118 +149,27 @@ extension Command {
       Console.error("warning: only a cluster's first price book may take effect before \(earliest)\n")
     }
     if !isDryRun { _ = try billing(.post, "/prices", arguments, book) }
+    // A dry run also works without a cluster.
+    if let published = try? publishedPrices(arguments) {
+      for day in published.days(after: isNow ? published.today : "\(file.version.from)") {
+        Console.error(
+          "warning: the version of \(day) will replace these prices, taxes and sellers; to change it too, save it with"
+            + " `marquee billing prices --on \(day)`, withdraw it and publish it again\n")
+      }
+    }
     let verb = isDryRun ? "would take" : "take"
     let plans = file.version.hasOwnPlans ? TextTable.lines(file.version.planSummary) + [""] : []
     let when = isNow ? "now" : "on \(file.version.from)"
     return CommandResult(
       book, lines: plans + TextTable.lines(file.version.summary) + ["these prices \(verb) effect \(when)"])
   }
+}
 
-  // MARK: Over CQL
+extension PriceBookVersions {
+  fileprivate func days(after day: String) -> [String] { versions.map(\.firstDay).filter { $0 > day } }
+}
 
-  /// If the node says that the services use an external store, that one is read with the same login.
-  private static func overCQL<Value>(
-    _ arguments: Arguments, _ options: LedgerScanOptions, _ body: @escaping (TokenScan) async throws -> Value
-  ) throws -> Value {
-    let settings = try ConnectionSettings(arguments)
-    var connection = try settings.connection(to: .cql)
-    if let store = (try? read(StoreReport.path, arguments) { StoreReport(response: $0) })?.liveEndpoint {
-      Console.error("reading the external store at \(store)\n")
-      connection.endpoint = store
-    }
-    return try overCQL(connection, settings.cqlCredentials(), options, body)
-  }
-
-  private static func overCQL<Value>(
-    _ connection: Connection, _ credentials: PlainCredentials?, _ options: LedgerScanOptions,
-    _ body: @escaping (TokenScan) async throws -> Value
-  ) throws -> Value {
-    try Connection.runCQL([connection]) { world in
-      let session = CQLSession(connection.endpoint, world: world, credentials: credentials)
-      defer { session.close() }
-      let peers = try await session.rows(
-        "SELECT peer FROM system.peers", QueryParameters(consistency: Consistency.one.rawValue))
-      // A single node has no quorum of three copies, and needs none.
-      let plain: Consistency = peers.isEmpty ? .one : .quorum
-      let scan = TokenScan(parallelism: options.parallelism, part: options.part) {
-        _ = await world.spawner.concurrently($0)
-      } read: { statement, isSerial, take in
-        var parameters = QueryParameters(
-          consistency: (isSerial ? .serial : plain).rawValue, pageSize: 1000)
-        repeat {
-          guard case .rows(let page) = try await session.ask(.query(statement, parameters)) else { return }
-          try await take(page.rows.map { try JSON(parsing: ($0.first ?? nil) ?? []) })
-          parameters.pagingState = page.pagingState
-        } while parameters.pagingState != nil
-      }
-      return try await body(scan)
-    }
-  }
-
-  private static func audit(_ arguments: Arguments) throws -> CommandResult {
-    let options = try LedgerScanOptions(arguments)
-    let audit = try overCQL(arguments, options) { try await BooksAudit.run($0) }
-    var lines = options.headings
-    lines += [
-      "\(audit.accounts) accounts, \(audit.documents) documents, \(audit.payments) payments, \(audit.entries) entries",
-      "\(audit.confirmed) payments were compared with the test provider's records",
-    ]
-    let sums = audit.balances.map { (currency: $0.key, sum: $0.value.values.reduce(0, &+)) }.sorted {
-      $0.currency < $1.currency
-    }
-    lines += sums.map { "the ledger sums to \(Currency.text($0.sum, in: $0.currency))" }
-    lines += audit.underWay.prefix(5).map { "in progress: \($0)" }
-    if audit.inProgress.count > 5 { lines.append("and \(audit.inProgress.count - 5) more in progress") }
-    lines += audit.problems.map { "DISCREPANCY: \($0)" }
-    lines.append(audit.problems.isEmpty ? "no discrepancies" : "discrepancies: \(audit.discrepancies.count)")
-    let json = JSON.object([
-      "accounts": .count(audit.accounts), "documents": .count(audit.documents), "payments": .count(audit.payments),
-      "entries": .count(audit.entries), "confirmed_payments": .count(audit.confirmed),
-      "sums": .array(sums.map { .object(["currency": .string($0.currency), "sum": .integer($0.sum)]) }),
-      "in_progress": .strings(audit.underWay), "discrepancies": .strings(audit.problems),
-      "in_progress_count": .count(audit.inProgress.count), "discrepancy_count": .count(audit.discrepancies.count),
-    ])
-    return CommandResult(json, lines: lines, status: audit.problems.isEmpty ? 0 : 1)
-  }
-
-  private static func statement(_ arguments: Arguments) throws -> CommandResult {
-    guard let from = Day(arguments.words[0].json), let until = Day(arguments.words[1].json), from < until else {
-      throw UsageFailure(message: "FROM and UNTIL must be days such as 2026-12-01 and 2027-01-01, the earlier first")
-    }
-    let options = try LedgerScanOptions(arguments)
-    let statement = try overCQL(arguments, options) { scan in
-      var statement = Statement(from: from, until: until)
-      try await scan.each(scan.conditions(on: "user_id")) { range in
-        try await scan.read(BillingService.selectEntries(in: range), false) { rows in
-          for row in rows {
-            guard let entry = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Entry($0) }) else { continue }
-            statement.add(entry)
-          }
-        }
-      }
-      return statement
-    }
-    var rows = [["ACCOUNT", "BEFORE \(from)", "CHANGE", "BEFORE \(until)"]]
-    var accounts: [JSON] = []
-    for (currency, balances) in statement.balances.sorted(by: { $0.key < $1.key }) {
-      let lines = LedgerAccount.allCases.compactMap { account in
-        balances[account.rawValue].map { (account.rawValue, $0) }
-      }
-      let sum = balances.values.reduce((opening: Int64(0), closing: Int64(0))) {
-        ($0.opening &+ $1.opening, $0.closing &+ $1.closing)
-      }
-      accounts += lines.map { name, balance in
-        .object([
-          "account": .string(name), "currency": .string(currency), "opening": .integer(balance.opening),
-          "change": .integer(balance.closing &- balance.opening), "closing": .integer(balance.closing),
-        ])
-      }
-      for (name, (opening, closing)) in lines + [("sum", sum)] {
-        rows.append([name] + [opening, closing &- opening, closing].map { Currency.text($0, in: currency) })
-      }
-    }
-    return CommandResult(
-      .object(["from": from.json, "until": until.json, "accounts": .array(accounts)]),
-      lines: options.headings + TextTable.lines(rows))
-  }
+extension JSON {
+  /// Of a price book version.
+  fileprivate var firstDay: String { self["from"]?.string ?? "" }
 }
