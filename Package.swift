@@ -194,7 +194,8 @@ let modules: [Module] = [
     "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
   Module(
     "Sources/Services/Commerce/Payments",
-    imports: ["Base", "Branding", "Crypto", "HTTP", "Ledger", "Sessions", "Web", "World"], tests: ["TestWorld"]),
+    imports: ["Base", "Branding", "Crypto", "HTTP", "Ledger", "Sessions", "Viewers", "Web", "World"],
+    tests: ["TestWorld"]),
   Module(
     "Sources/Services/Commerce/Receipts", imports: ["Base", "Branding", "CPDF", "Ledger", "Web", "World"],
     tests: ["CZ", "TestWorld"]),
@@ -203,7 +204,7 @@ let modules: [Module] = [
     imports: [
       "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Receipts",
       "ServicesSchema", "Sessions", "Viewers", "Web", "World",
-    ], tests: ["Access", "Checkers", "Query", "TestStore", "TestWeb", "TestWorld"]),
+    ], tests: ["Access", "Checkers", "Query", "TestStore", "TestStripe", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Sessions", "Titles", "Web", "World"],
     tests: ["Access", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
@@ -317,6 +318,12 @@ let modules: [Module] = [
   Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
   Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
   Module("Cluster/Simulation/TestWorld", imports: ["Base", "World"], tests: nil),
+  Module(
+    "Cluster/Simulation/TestStore",
+    imports: [
+      "Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "Sessions", "TestWorld", "World",
+    ], tests: nil),
+  Module("Cluster/Simulation/TestStripe", imports: ["Base", "World"], tests: nil),
   Module("Cluster/Simulation/Checkers", imports: ["Base"]),
   Module(
     "Cluster/Simulation/Workloads",
@@ -324,10 +331,11 @@ let modules: [Module] = [
   Module(
     "Cluster/Simulation/Simulator",
     imports: [
-      "Archive", "Backup", "Base", "Billing", "Checkers", "Client", "Codec", "Coordinator", "Crypto", "Data",
-      "Encoding", "Frames", "Gossip", "Media", "Node", "Peers", "Platform", "Playback", "Query", "Repair", "Ring",
-      "ServicesSchema", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
-    ], tests: ["Access"], exclude: ["seeds.txt"]),
+      "Access", "Archive", "Backup", "Base", "Billing", "Branding", "Checkers", "Client", "Codec", "Coordinator",
+      "Crypto", "Data", "Emails", "Encoding", "Frames", "Gossip", "HTTP", "Media", "Node", "Payments", "Peers",
+      "Platform", "Playback", "Query", "Repair", "Ring", "ServicesSchema", "Sessions", "Shots", "Storage", "TestStore",
+      "TestStripe", "TestWorld", "Viewers", "Web", "Workloads", "World",
+    ], exclude: ["seeds.txt"]),
   Module(
     "Sources/Commands/LocalSystem", imports: ["Base", "CCommit", "CCrash", "Crypto", "Loop", "Text", "World"],
     system: ["Glibc"]),
@@ -382,7 +390,7 @@ let modules: [Module] = [
     "Sources/Commands/Support",
     imports: [
       "Accounts", "Base", "Billing", "CLI", "Checkers", "Client", "Connect", "CustomerFiles", "Data", "Frames",
-      "Ledger", "LocalSystem", "Node", "Playback", "Records", "Ring", "Text", "Web", "World",
+      "Ledger", "LocalSystem", "Node", "Playback", "Records", "Ring", "Text", "Viewers", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Measure",
@@ -397,11 +405,6 @@ let modules: [Module] = [
       "Operate", "Publish", "Serve", "Support", "World",
     ], system: ["Glibc"], tests: ["Encoding", "Node", "Web"]),
   Module("Tools/tidy", system: ["Foundation"]),
-  Module(
-    "Tests/TestStore",
-    imports: [
-      "Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "Sessions", "TestWorld", "World",
-    ], tests: nil),
   Module(
     "Tests/TestWeb",
     imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Ring", "Sessions", "TestWorld", "Viewers", "Web", "World"],

@@ -91,6 +91,7 @@ struct SimulatorRuns {
     let report: RunReport
     switch seed.swarm.workloads {
     case [OperatorRun.name]: report = OperatorRun(seed: seed.number, log: log).run()
+    case [StripeRun.name]: report = StripeRun(seed: seed.number, log: log).run()
     case [CatalogRun.name]: report = CatalogRun(seed: seed.number, log: log).run()
     case [ViewerRun.name]: report = ViewerRun(seed: seed.number, log: log).run()
     case [DatacenterRun.name]:

@@ -82,13 +82,15 @@ struct SimulatorSeed {
       if let other = ["--nodes", "--joins", "--moves", "--respreads"].first(where: arguments.has) {
         throw UsageFailure(message: "\(other) cannot be combined with --machine-size, which moves whole machines")
       }
-      if let name = arguments.text("--workloads"), [OperatorRun.name, ViewerRun.name, CatalogRun.name].contains(name) {
+      if let name = arguments.text("--workloads"),
+        [OperatorRun.name, ViewerRun.name, CatalogRun.name, StripeRun.name].contains(name)
+      {
         throw UsageFailure(message: "the workload \(name) cannot be combined with --machine-size")
       }
       add("--machine-size", "\(size)") { $0.useMachines(ofSize: size) }
     }
     if let list = arguments.text("--workloads") {
-      let scenarios = [OperatorRun.name, DatacenterRun.name, ViewerRun.name, CatalogRun.name]
+      let scenarios = [OperatorRun.name, DatacenterRun.name, ViewerRun.name, CatalogRun.name, StripeRun.name]
       let all = WorkloadRunner.workloadNames + scenarios
       let names = try list.split(separator: ",").map(String.init).map { name in
         try known(name, "workload", all.contains(name) ? name : nil, all)

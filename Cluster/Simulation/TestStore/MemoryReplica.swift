@@ -32,6 +32,9 @@ public final class MemoryReplica: DataPath, SerialPath {
 
   public init() {}
 
+  /// - Returns: puts back the rows that it has now.
+  public func copy() -> () -> Void { { [tables, unowned self] in self.tables = tables } }
+
   private func failure(at level: Consistency) -> RequestFailure? {
     failure ?? (unavailable.contains(level) ? .unavailable(level, required: 2, alive: 1, place: "") : nil)
   }
