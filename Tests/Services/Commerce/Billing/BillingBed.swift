@@ -120,7 +120,10 @@ final class BillingBed {
   private let options: BillingOptions
 
   /// - Parameter day: it begins at noon by Greenwich.
-  init(on day: String = "2027-01-31", hasListener: Bool = false, usesStripe: Bool = false) throws {
+  init(
+    on day: String = "2027-01-31", hasListener: Bool = false, usesStripe: Bool = false,
+    configure: (inout BillingOptions, TestLoop) -> Void = { _, _ in }
+  ) throws {
     loop.clock.wallMicroseconds = try #require(Day(.string(day))).noonMicroseconds
     bed = TestBed(keyspace: nil, clock: loop.clock)
     for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}") {
@@ -138,13 +141,14 @@ final class BillingBed {
       provider: provider, featureLevel: { [level] in level.current }, hostID: MemberList.hostID(0),
       members: { [cluster] in cluster.members }, restoreEpoch: { 0 })
     if usesStripe {
-      options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, clock: loop.clock)
+      options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, world: loop.world)
     }
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     if hasListener {
       options.events = (["http://books.example/in"], Listener.secret, listener)
       options.post = Post(mailer: listener, site: "", brand: options.brand, clock: loop.clock, logger: .silent)
     }
+    configure(&options, loop)
     self.options = options
     service = Self.node(runner, options, loop)
     site = Site(RouteTable(service.routes + (usesStripe ? provider.routes : [])), loop: loop)
@@ -224,7 +228,7 @@ final class BillingBed {
   func webhook(_ type: String, _ object: String, secret: [UInt8]? = nil, age: Int64 = 0) throws -> String? {
     let body = Array(#"{"type":"\#(type)","data":{"object":\#(object)}}"#.utf8)
     let signature = WebhookSignature.header(
-      for: body, secret: secret ?? service.provider.webhookSecret, atSeconds: loop.clock.wallSeconds - age)
+      for: body, secret: secret ?? service.processor.provider.webhookSecret, atSeconds: loop.clock.wallSeconds - age)
     let head =
       "POST /api/v1/billing/webhooks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nStripe-Signature: \(signature)"
     let answer = try site.ask(head, body: RequestBody(body))
@@ -305,6 +309,6 @@ extension Day {
 }
 
 extension BillingService {
-  func runSchedule() async throws { try await schedule?.job.runOnce(in: world) }
+  func runSchedule() async throws { try await schedule.job.runOnce(in: world) }
   func runNumbering() async throws { try await numbering.queue.job.runOnce(in: world) }
 }

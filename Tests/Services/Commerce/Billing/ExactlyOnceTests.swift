@@ -130,7 +130,7 @@ import Web
     #expect(
       answers == ["signature", "signature-time", "no-customer", "applied", "repeated", "repeated", "ignored", "stray"])
     #expect(
-      bed.service.counts["webhooks"] == [
+      bed.service.processor.metrics.counts["webhooks"] == [
         "refused": 2, "unknown": 1, "applied": 1, "repeated": 3, "ignored": 1, "stray": 1,
       ])
     #expect(try bed.check()["provider"] == 776 && bed.plan() == "basic")

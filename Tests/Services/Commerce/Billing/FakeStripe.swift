@@ -100,9 +100,10 @@ final class FakeStripe: Fetch, FetchTransfer {
       customers["cus_\(made)"] = false
       return Answer(body: .object(["id": .string("cus_\(made)")]))
     case "GET customers/ID":
-      let settings = JSON.object(["default_payment_method": "pm_default"])
+      let settings = JSON.object(["default_payment_method": method("pm_default")])
       return customers[id].map { Answer(body: .object(["deleted": .bool($0), "invoice_settings": settings])) }
         ?? .error(404, "invalid_request_error", "resource_missing")
+    case "POST customers/ID": return Answer(body: .object([]))
     case "GET customers/ID/payment_methods":
       return Answer(body: .object(["data": .array([method("pm_newest"), method("pm_default")])]))
     case "POST checkout/sessions": return Answer(body: .object(["id": .string("cs_\(made)"), "url": "https://page"]))

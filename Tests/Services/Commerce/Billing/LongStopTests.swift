@@ -22,7 +22,7 @@ import Web
 
   private func run(afterDays days: Int64 = 0) throws {
     bed.loop.clock.wallMicroseconds += days * Self.day
-    try bed.loop.run { try await bed.service.pauseJob.runOnce(in: bed.loop.world) }
+    try bed.loop.run { try await bed.service.pause.job.runOnce(in: bed.loop.world) }
     try bed.rest()
   }
 
@@ -33,7 +33,7 @@ import Web
     #expect(try bed.resume(isDryRun: true).stoppedSeconds != nil)
     try run()
     #expect(try bed.books().documents.count == 1 && bed.plan() == "basic")
-    #expect(bed.service.pauseFindings.count == 1)
+    #expect(bed.service.pause.findings.count == 1)
 
     #expect(try !bed.resume().isPaused)
     try run()
@@ -45,10 +45,10 @@ import Web
   @Test(arguments: [40, -40] as [Int64])
   func correctingTheClocksEndsThePause(days: Int64) throws {
     try run(afterDays: days)
-    #expect(bed.service.pauseFindings.count == 1)
+    #expect(bed.service.pause.findings.count == 1)
     #expect(try bed.ask(.put, "/subscription/ending", #"{"when":"now"}"#).problem == "billing-paused")
     try run(afterDays: -days)
-    #expect(bed.service.pauseFindings.isEmpty)
+    #expect(bed.service.pause.findings.isEmpty)
     #expect(try bed.books().documents.count == 1)
   }
 

@@ -90,7 +90,7 @@ extension BillingBed {
     }
     try bed.publishOwnPlans()
     #expect(try bed.staff(.get, "/billing/prices").json?["versions"]?.array?.count == 2)
-    #expect(try bed.loop.run { try await bed.service.countriesOnSale() } == ["DE", "FR"])
+    #expect(try bed.loop.run { try await bed.service.seller.countriesOnSale() } == ["DE", "FR"])
   }
 
   @Test func aYearIsProratedAndCreditedByTheDay() throws {
@@ -161,7 +161,7 @@ extension BillingBed {
     func look(_ known: Entitlement?) throws -> Entitlement {
       bed.runner.reset()
       return try bed.loop.run {
-        try await PlanCell(BillingBed.id(1), bed.service.store.strong, reading: .committed, seller: bed.service)
+        try await PlanCell(BillingBed.id(1), bed.service.store.strong, reading: .committed, seller: bed.service.seller)
           .entitlement(known: known.flatMap { Entitlement(stored: $0.stored) })
       }
     }

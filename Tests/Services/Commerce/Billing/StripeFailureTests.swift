@@ -49,7 +49,7 @@ import World
     stripe.instead[call] = .invalid(code)
     try bed.pass(days: 12)
     #expect(bed.plan() == "basic" && bed.listener.letters.count == 1)
-    #expect(bed.service.counts["provider_failures"]?[""] ?? 0 >= 9)
+    #expect(bed.service.processor.metrics.counts["provider_failures"]?[""] ?? 0 >= 9)
     #expect(try bed.ask(.post, "/payments", "{}").problem == "provider")
     stripe.instead = [:]
     try bed.pass(days: 2)
@@ -71,7 +71,7 @@ import World
     stripe.instead["POST checkout/sessions"] = .invalid(
       "resource_missing", "No such customer: 'cus_1'; a similar object exists in live mode")
     #expect(try bed.ask(.post, "/card-setups", "{}").status == 503 && bed.books().standing == before)
-    #expect(stripe.customers.count == 1 && bed.service.counts["provider_failures"] == ["": 1])
+    #expect(stripe.customers.count == 1 && bed.service.processor.metrics.counts["provider_failures"] == ["": 1])
   }
 
   @Test func aServerErrorDoesNotBarCardSetupForADay() throws {
