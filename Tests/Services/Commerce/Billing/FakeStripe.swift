@@ -38,6 +38,8 @@ final class FakeStripe: Fetch, FetchTransfer {
   var instead: [String: Answer] = [:]
   var after: [String: Answer] = [:]
   var isDown = false
+  /// Stripe goes down at the moment that a payment is to be created.
+  var dropsPayments = false
   var cardCountry = "DE"
   var offersMandates = true
   /// The active ones.
@@ -61,7 +63,8 @@ final class FakeStripe: Fetch, FetchTransfer {
     _ request: FetchRequest, progress: ((FetchProgress) -> Void)?,
     completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
   ) -> any FetchTransfer {
-    let answer = isDown ? Answer(status: 503, body: .null) : cachedAnswer(to: request)
+    let isDropped = isDown || (dropsPayments && request.url.hasSuffix("/payment_intents"))
+    let answer = isDropped ? Answer(status: 503, body: .null) : cachedAnswer(to: request)
     loop.completions.add {
       completion(.success(FetchResponse(status: answer.status, headers: [], body: answer.body.utf8, bodyBytes: 0)))
     }

@@ -222,9 +222,12 @@ extension BillingBed {
 
   @Test func anImportIsChargedToItsDefaultCardAfterItsPaidDays() throws {
     stripe.isDown = true
+    #expect(try bed.adopt("SOLO year", until: "2027-01-31") == "provider")
+    stripe.isDown = false
     let results = try ["2027-01-31", "2027-01-31", "2027-02-10", "2027-01-31"].map {
       try bed.adopt("SOLO year", until: $0)
     }
+    stripe.isDown = true
     #expect(results == ["adopted", "unchanged", "extended", "unchanged"])
     try bed.jump(to: "2027-02-10")
     #expect(try bed.check() == [:] && bed.plan() == "standard")

@@ -177,10 +177,10 @@ extension BillingBed {
   }
 
   @Test func aPaymentThatWasPendingIsNotMadeAgain() throws {
-    stripe.isDown = true
+    stripe.dropsPayments = true
     try bed.skip(days: 30)
     let backup = bed.backUp()
-    stripe.isDown = false
+    stripe.dropsPayments = false
     try bed.skip(days: 1)
     try bed.restore(backup)
     try bed.skip(days: 2)

@@ -95,10 +95,10 @@ import World
   }
 
   @Test(arguments: [false, true]) func aPurchaseIsNotChargedAfterItsCustomerHasLeft(isCreated: Bool) throws {
-    stripe.isDown = !isCreated
+    stripe.dropsPayments = !isCreated
     stripe.instead[Self.confirm] = .error(429, "invalid_request_error")
     #expect(try bed.choose("basic").status == 202)
-    stripe.isDown = false
+    stripe.dropsPayments = false
     stripe.instead = [:]
     try bed.pass(days: 2)
     #expect(try stripe.charges == [] && bed.books().payments.map(\.failure) == ["abandoned"] && bed.check() == [:])
@@ -112,9 +112,9 @@ import World
 
   /// A node of the previous release has created and confirmed the intent in one call, and has died.
   @Test func aChargeOfAnOlderNodeIsNotRepeated() throws {
-    stripe.isDown = true
+    stripe.dropsPayments = true
     try bed.choose("basic")
-    stripe.isDown = false
+    stripe.dropsPayments = false
     let reference = "\(BillingBed.id(1))/1"
     let form = "amount=799&confirm=true&metadata[reference]=\(reference)"
     let headers = [FetchHeader("Idempotency-Key", reference)]
