@@ -19,7 +19,9 @@ import World
     }
     try bed.rest()
     let texts = [
-      "EUR 7.99 was paid: Basic, 2027-01-31 to 2027-02-27.\n",
+      "EUR 7.99 was paid: Basic, 2027-01-31 to 2027-02-27.\n\n"
+        + "Basic renews on 2027-02-28 for EUR 7.99, and then every month until you cancel.\n\n"
+        + "You can cancel at any time on your membership page.\n",
       "Your subscription will not renew. The last day on which you can watch is 2027-02-27.\n",
     ]
     #expect(bed.listener.letters.map(\.text) == texts)
