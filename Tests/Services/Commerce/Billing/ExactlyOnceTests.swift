@@ -83,7 +83,7 @@ import Web
     try bed.choose("basic")
     try bed.staff(.put, "/test-payments/pi_\(BillingBed.id(1))_1.0/dispute", #"{"state":"lost"}"#)
     #expect(try bed.webhook("charge.dispute.closed", #"{"id":"dp_\#(BillingBed.id(1))_1.0"}"#) == "applied")
-    #expect(try bed.check()["credits"] == 799 && bed.plan() == "basic")
+    #expect(try bed.check()["credits"] == 799 && bed.books().standing.plan == nil)
   }
 
   @Test(arguments: ["refund.failed", "charge.refund.updated"])
