@@ -58,6 +58,12 @@ public struct Acceptor: Equatable, Sendable, ByteCodable {
   /// Its word does not count any more.
   public mutating func forgetAccepted() { accepted = nil }
 
+  /// Drops the values that a deletion of the partition hides. The ballots stay.
+  public mutating func erase(by deletion: Partition) throws(DecodeError) {
+    accepted = try accepted?.erased(by: deletion)
+    decided = try decided?.erased(by: deletion)
+  }
+
   public func encode(to writer: inout ByteWriter) {
     promised.encode(to: &writer)
     writer.uint8((accepted == nil ? 0 : 1) | (decided == nil ? 0 : 2))

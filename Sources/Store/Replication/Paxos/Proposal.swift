@@ -33,16 +33,23 @@ public final class Proposal: Equatable, Sendable, ByteCodable, CustomStringConve
       } ?? []
   }
 
-  private init(settling proposal: Proposal) {
+  private init(_ proposal: Proposal, change: Partition, fastQuorum: [UUID]) {
     ballot = proposal.ballot
     origin = proposal.origin
     past = proposal.past
-    change = proposal.change
-    fastQuorum = []
+    self.change = change
+    self.fastQuorum = fastQuorum
   }
 
   /// The same for a quorum.
-  var settled: Proposal { fastQuorum.isEmpty ? self : Proposal(settling: self) }
+  var settled: Proposal { fastQuorum.isEmpty ? self : Proposal(self, change: change, fastQuorum: []) }
+
+  /// With a deletion in place of the values that it hides. A replica that learns this form ends up with the same rows
+  /// as one that gets the original and the deletion.
+  func erased(by deletion: Partition) throws(DecodeError) -> Proposal {
+    guard change.entries.contains(where: \.isRow) else { return self }
+    return Proposal(self, change: try Partition.merged([change, deletion]), fastQuorum: fastQuorum)
+  }
 
   public var description: String {
     "proposal(\(ballot), origin: \(origin), past: \(past), \(change), all of: \(fastQuorum))"

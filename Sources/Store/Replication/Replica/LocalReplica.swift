@@ -39,6 +39,8 @@ public final class LocalReplica {
   private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
   /// Hears of each write that nobody has decided about.
   var willWrite: (Mutation) -> Void = { _ in }
+  /// Hears of each such write that is an erasure.
+  var willErase: (Mutation) throws(PeerFailure) -> Void = { _ in }
   /// For measurements: hears of each write and read. The key is nil for a scan.
   public var onOperation: ((_ table: UUID, _ key: PartitionKey?, _ rows: Int) -> Void)?
   unowned var writeLog: WriteLog?
@@ -112,7 +114,11 @@ public final class LocalReplica {
       sometimes("expired write refused")
       throw .expired
     }
-    if decidedSeconds == nil { willWrite(mutation) }
+    let isErasure = mutation.partition.entries.first?.kind == .partitionDeletion && erasures.applies(table)
+    if decidedSeconds == nil {
+      willWrite(mutation)
+      if isErasure { try willErase(mutation) }
+    }
     onOperation?(mutation.table, mutation.partition.key, 1)
     do throws(StorageFailure) {
       let ticket = try store.apply(table.droppedColumns.isEmpty ? mutation : withoutDropped(mutation, of: table))
@@ -120,7 +126,7 @@ public final class LocalReplica {
       if let writeLog, writeLog.isActive, !(date?.isCopy ?? isOwn) {
         writeLog.note(mutation, seconds: decidedSeconds ?? date?.seconds)
       }
-      if mutation.partition.entries.first?.kind == .partitionDeletion, erasures.applies(table) {
+      if isErasure {
         writeLog?.spool.noteErasure()
         store.eraser.erase(mutation.partition.key, incarnation: mutation.incarnation)
         try erasures.note(table, mutation.partition)

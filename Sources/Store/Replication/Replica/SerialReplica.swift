@@ -108,6 +108,7 @@ public final class SerialReplica {
     replica.willWrite = { [unowned self] in
       if knownIncarnations.contains($0.incarnation) { remembered(PaxosPlace($0))?.steady = nil }
     }
+    replica.willErase = { [unowned self] mutation throws(PeerFailure) in try erase(by: mutation) }
   }
 
   /// How many proposals are half done.
@@ -402,6 +403,15 @@ public final class SerialReplica {
     }
     close(entry)
     release(entry)
+  }
+
+  /// The last proposal has a copy of what it wrote, which must not outlive an erasure.
+  private func erase(by mutation: Mutation) throws(PeerFailure) {
+    let entry = try entry(PaxosPlace(mutation))
+    guard entry.state.partition != nil else { return }
+    let deletion = Partition(key: mutation.partition.key, entries: Array(mutation.partition.entries.prefix(1)))
+    do throws(DecodeError) { try entry.state.erase(by: deletion) } catch { throw .failed("Paxos state: \(error)") }
+    try keep(entry)
   }
 
   // MARK: Storing

@@ -18,10 +18,10 @@ extension PartitionKey {
 }
 
 extension LocalReplica {
-  convenience init(store: Store, of table: Table) {
+  convenience init(store: Store, of table: Table, isPersonal: Bool = false) {
     self.init(
       store: store, table: { $0 == table.id ? table : nil },
-      erasures: .init(applies: { _ in false }, note: { _, _ in }),
+      erasures: .init(applies: { _ in isPersonal }, note: { _, _ in }),
       isOnlyReplica: { _ in false }, isQuarantineReadable: { true })
   }
 }

@@ -19,8 +19,9 @@ private final class SerialBed {
   var half: [PaxosPlace] = []
   var place: PaxosPlace { PaxosPlace(table: bench.table.id, incarnation: 5, key: PartitionKey(1)) }
 
-  init(maxKnown: Int = 10) throws {
+  init(maxKnown: Int = 10, isPersonal: Bool = false) throws {
     bench = try ReplicaBench()
+    if isPersonal { bench.replica = LocalReplica(store: bench.store, of: bench.table, isPersonal: true) }
     replica = makeReplica(maxKnown: maxKnown)
   }
 
@@ -95,6 +96,19 @@ private final class SerialBed {
     #expect(bench.prepare(9) == nil)
     bench.hasComparedClocks = true
     #expect(bench.prepare(1)?.isPromised == true)
+  }
+
+  @Test(arguments: [true, false]) func anErasureLeavesNoValueInTheLastProposal(isDecided: Bool) throws {
+    let bed = try SerialBed(isPersonal: true)
+    #expect(bed.accept(bed.proposal(1))?.isAccepted == true)
+    if isDecided { bed.replica.learn(bed.place, SerialBed.ballot(1)) }
+    var erasure = bed.bench.mutation(1)
+    erasure.partition.entries = [.partitionDeletion(Deletion(timestampMicroseconds: 2, localDeletionSeconds: 1000))]
+    try bed.bench.replica.apply(erasure) { _ in }
+    bed.bench.store.endTick()
+    let stored = try bed.replica.records.read(AcceptorRecords.key(bed.place))
+    let proposal = isDecided ? stored?.decided : stored?.accepted
+    #expect(proposal == bed.proposal(1, change: erasure.partition))
   }
 
   @Test func aPromiseOutlivesThePower() throws {
