@@ -33,6 +33,9 @@ extension NodeProcess {
     guard mail.sender.contains("@") else {
       throw CommandFailure("mail.from must be an email address, such as marquee@example.org")
     }
+    guard let replyTo = mail.replyAddress else {
+      throw CommandFailure("mail.reply_to must be one email address without a name, such as help@example.org")
+    }
     if mail.tls == .none || mail.tls == .unverified, !mail.user.isEmpty || !mail.authorityFile.isEmpty {
       throw CommandFailure("mail.user and mail.ca_file need verified TLS: remove mail.tls: \(mail.tls.rawValue)")
     }
@@ -43,6 +46,7 @@ extension NodeProcess {
       throw CommandFailure("mail.ca_file: \(mail.authorityFile) has no certificate in PEM format")
     }
     var settings = MailSettings(url: mail.url, sender: mail.sender)
+    settings.replyTo = replyTo
     settings.user = mail.user
     settings.password = try SecretFile.line(at: mail.passwordFile)
     settings.tls = mail.tls

@@ -10,6 +10,8 @@ public struct MailSettings: Sendable {
   public var url: String
   /// The sender's address.
   public var sender: String
+  /// The email address for replies; may be empty.
+  public var replyTo = ""
   /// Empty: nobody logs in. Passwords travel over TLS alone.
   public var user = ""
   public var password = ""
@@ -64,7 +66,8 @@ public final class CurlMailer: Mailer {
 
   public func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
     let id = "\(UUID(random: entropy.next(), entropy.next()))"
-    let message = MIMEMessage(letter: letter, id: id, sender: settings.sender, seconds: clock.wallSeconds)
+    let message = MIMEMessage(
+      letter: letter, id: id, sender: settings.sender, seconds: clock.wallSeconds, replyTo: settings.replyTo)
     guard message.hasValidRecipient else {
       return completion(MailFailure("the recipient is not an email address", isPermanent: true))
     }

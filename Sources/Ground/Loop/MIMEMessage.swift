@@ -15,6 +15,7 @@ struct MIMEMessage {
   let id: String
   let sender: String
   let seconds: Int64
+  var replyTo = ""
 
   /// Whether the recipient can be written into a header and an SMTP command.
   var hasValidRecipient: Bool {
@@ -24,10 +25,11 @@ struct MIMEMessage {
   var bytes: [UInt8] {
     let host = sender.split(separator: "@").last.map(String.init) ?? "localhost"
     let subject = Self.isPlain(letter.subject) ? letter.subject : Self.encodedWords(letter.subject)
-    let headers = [
+    var headers = [
       "From: \(from)", "To: \(letter.recipient)", "Subject: \(subject)", "Date: \(date)",
       "Message-ID: <\(id)@\(host)>", "MIME-Version: 1.0", "",
     ]
+    if !replyTo.isEmpty { headers.insert("Reply-To: \(replyTo)", at: 1) }
     var bytes = Array(headers.joined(separator: "\r\n").utf8)
     guard let html = letter.html else { return bytes + Self.part(letter.text, type: "plain") }
     bytes += "Content-Type: multipart/alternative;\r\n boundary=\"=_\(id)\"\r\n\r\n".utf8

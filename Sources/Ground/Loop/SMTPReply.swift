@@ -30,8 +30,10 @@ struct SMTPReply: CustomStringConvertible {
   /// relay, end when the operator fixes the setup, so the email is worth keeping.
   var blamesRecipient: Bool {
     guard code >= 500 else { return false }
-    if let status = words.first, status.hasPrefix("5.") { return Self.recipientStatuses.contains(status) }
     let text = words.joined(separator: " ").lowercased()
+    // Exchange Online's status for an unknown recipient, which servers also give when they deny a relay.
+    if words.first == "5.4.1" { return !text.contains("relay") }
+    if let status = words.first, status.hasPrefix("5.") { return Self.recipientStatuses.contains(status) }
     return [501, 550, 551, 553].contains(code) && !Self.senderTopics.contains { text.contains($0) }
   }
 

@@ -10,6 +10,7 @@ import World
   @Test(arguments: [
     ("550 5.1.1 <ada@example.org>: Recipient address rejected: User unknown", true),
     ("550-5.2.1 The account is disabled", true), ("556 5.1.10 Null MX", true), ("550 Unrouteable address", true),
+    ("550 5.4.1 Recipient address rejected: Access denied", true), ("550 5.4.1 Relay Access Denied", false),
     ("450 4.1.1 User unknown, try later", false), ("452 Too many recipients", false),
     ("554 5.7.1 <ada@example.org>: Relay access denied", false), ("550 relay not permitted", false),
     ("550 Sender verify failed", false), ("550 5.1.8 Bad sender's domain", false), ("530 Log in first", false),
@@ -36,6 +37,13 @@ import World
   private func lines(of letter: Letter) -> [String] {
     let bytes = MIMEMessage(letter: letter, id: "1", sender: "tv@example.org", seconds: 0).bytes
     return String(decoding: bytes, as: UTF8.self).split(separator: "\r\n").map(String.init)
+  }
+
+  @Test func repliesCanGoElsewhere() {
+    let letter = Letter(recipient: "ada@example.org", subject: "Hello", text: "")
+    let message = MIMEMessage(
+      letter: letter, id: "1", sender: "tv@example.org", seconds: 0, replyTo: "help@example.org")
+    #expect(String(decoding: message.bytes, as: UTF8.self).contains("\r\nReply-To: help@example.org\r\nTo: "))
   }
 
   @Test func aPlainEmailIsNotEncoded() {

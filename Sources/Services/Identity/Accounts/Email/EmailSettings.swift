@@ -7,6 +7,7 @@ public struct EmailSettings: SettingsGroup {
   /// Empty: no email is sent.
   public var url = ""
   public var sender = ""
+  var replyTo = ""
   public var user = ""
   public var passwordFile = ""
   public var tls = MailTLS.auto
@@ -15,6 +16,9 @@ public struct EmailSettings: SettingsGroup {
   public var site = ""
 
   public init() {}
+
+  /// Empty if `reply_to` is not set, and nil if it is not an email address.
+  public var replyAddress: String? { replyTo.isEmpty ? "" : EmailAddress(replyTo)?.text }
 
   public static var section: SettingsSection? {
     SettingsSection("mail", "Email to customers, such as password resets. Must be the same on every node.")
@@ -31,6 +35,9 @@ public struct EmailSettings: SettingsGroup {
       ),
       SettingKey(
         section: "mail", name: "from", kind: .text(\.sender), comment: "The sender's email address."),
+      SettingKey(
+        section: "mail", name: "reply_to", kind: .text(\.replyTo),
+        comment: "The email address for customers' replies. If empty, they go to the sender."),
       SettingKey(
         section: "mail", name: "user", kind: .text(\.user),
         comment: "The SMTP user, who logs in only over TLS. If empty, there is no login."),
