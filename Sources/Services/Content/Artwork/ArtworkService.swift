@@ -59,6 +59,8 @@ public final class ArtworkService {
 
   /// Whether any of these has a backdrop; nil if the store does not say so in time.
   public func hasBackdrop(among videoIDs: [String]) async -> Bool? { await store.has(.backdrop, among: videoIDs) }
+  /// The same for a poster that is not generated.
+  public func hasPoster(among videoIDs: [String]) async -> Bool? { await store.has(.poster, among: videoIDs) }
 
   func put(_ image: [UInt8], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
     guard let conversion = Resizing.conversion(of: image, to: kind, from: origin) else {

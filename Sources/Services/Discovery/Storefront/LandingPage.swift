@@ -20,7 +20,7 @@ struct LandingPage {
   var page: PublicPage {
     let head = PageHead(
       site: site, path: "/", type: "website", name: site.identity.name,
-      description: site.identity.tagline ?? introduction, imagePath: featured?.previewImage ?? site.identity.iconPath,
+      description: site.identity.tagline ?? introduction, imagePath: featured?.previewImage,
       data: .object(["@type": "WebSite", "inLanguage": .string(t.language)]))
     let rows = edition.rows.map(\.markup)
     let body: Markup = """

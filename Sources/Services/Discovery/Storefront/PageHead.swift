@@ -21,6 +21,7 @@ struct PageHead {
   var type: String
   var name: String
   var description: String
+  /// Without one, previews show the service's icon.
   var imagePath: String?
   /// schema.org members besides the name and the URL.
   var data: JSON
@@ -29,7 +30,9 @@ struct PageHead {
     let url = site.origin + path
     let summary = summary
     let common = JSON.object(["@context": "https://schema.org", "name": .string(name), "url": .string(url)])
-    let image: Markup? = imagePath.map { #"<meta property="og:image" content="\#(site.origin + $0)">"# }
+    let own: Markup? = (imagePath ?? site.identity.iconPath ?? site.identity.logoPath).map { "\($0)" }
+    let image: Markup = own ?? "{assets}/icon-512.png"
+    let card: String = imagePath == nil ? "summary" : "summary_large_image"
     return """
       \(Self.styles)\(Self.noIndex.when(!site.allowsIndexing))
       <link rel="canonical" href="\(url)">
@@ -38,8 +41,9 @@ struct PageHead {
       <meta property="og:type" content="\(type)">
       <meta property="og:url" content="\(url)">
       <meta property="og:title" content="\(name)">
-      <meta property="og:description" content="\(summary)">\(image)
-      <meta name="twitter:card" content="summary_large_image">
+      <meta property="og:description" content="\(summary)">
+      <meta property="og:image" content="\(site.origin)\(image)">
+      <meta name="twitter:card" content="\(card)">
       <script type="application/ld+json">\(script: .object((common.members ?? []) + (data.members ?? [])))</script>
       """
   }

@@ -14,17 +14,20 @@ public struct StorefrontSources {
   let seller: (any PlanSeller)?
   let trailers: Trailers
   let hasBackdrop: (_ videoIDs: [String]) async -> Bool?
+  let hasPoster: (_ videoIDs: [String]) async -> Bool?
 
   /// - Parameter hasBackdrop: whether any of the titles has one; nil if that is unknown.
   public init(
     titles: any TitleSource, showcase: any ShowcaseSource, seller: (any PlanSeller)?, trailers: Trailers,
-    hasBackdrop: @escaping (_ videoIDs: [String]) async -> Bool?
+    hasBackdrop: @escaping (_ videoIDs: [String]) async -> Bool?,
+    hasPoster: @escaping (_ videoIDs: [String]) async -> Bool? = { _ in nil }
   ) {
     self.titles = titles
     self.showcase = showcase
     self.seller = seller
     self.trailers = trailers
     self.hasBackdrop = hasBackdrop
+    self.hasPoster = hasPoster
   }
 }
 
@@ -142,7 +145,9 @@ final class PublicPages {
     let viewers = edition.visitor.viewers
     title.episodes.removeAll { episode in !viewers.contains { shelf.decision(on: episode.id, for: $0).isPlayable } }
     var view = TitleView(title, edition.t)
-    view.hasBackdrop = await sources.hasBackdrop(shelf.picturedIDs(of: whole.id)) ?? false
+    let ids = shelf.picturedIDs(of: whole.id)
+    view.hasBackdrop = await sources.hasBackdrop(ids) ?? false
+    if !view.hasBackdrop { view.hasPoster = await sources.hasPoster(ids) ?? false }
     return view
   }
 }

@@ -11,6 +11,8 @@ struct TitleView {
   let name: String
   let synopsis: String?
   var hasBackdrop = false
+  /// Not a generated one. It is looked up only for a title without a backdrop.
+  var hasPoster = false
 
   init(_ title: Title, _ t: Translator) {
     self.title = title
@@ -27,8 +29,10 @@ struct TitleView {
     "/api/v1/titles/\(title.id.percentEncoded)/artwork/\(kind)?width=\(width)"
   }
 
-  /// For link previews.
-  var previewImage: String { hasBackdrop ? image("backdrop", width: 1280) : image("poster", width: 640) }
+  /// For link previews, which do not show the SVG of a generated poster.
+  var previewImage: String? { hasBackdrop || hasPoster ? largestImage : nil }
+
+  private var largestImage: String { hasBackdrop ? image("backdrop", width: 1280) : image("poster", width: 640) }
 
   var card: Markup {
     """
@@ -41,7 +45,7 @@ struct TitleView {
   func billboard(_ words: Markup) -> Markup {
     let kind = hasBackdrop ? "backdrop" : "poster"
     return """
-      <section class="billboard"><div class="backdrop"><img alt="" data-kind="\(kind)" src="\(previewImage)"></div>\
+      <section class="billboard"><div class="backdrop"><img alt="" data-kind="\(kind)" src="\(largestImage)"></div>\
       <div class="cover art"><img alt="" src="\(image("poster", width: 640))"></div>\
       <div class="words">\(words)</div></section>
       """

@@ -38,7 +38,9 @@ private final class Location {
     let trailers = Trailers(
       session: company.session, shelf: company.shelf, signer: MediaSigner(addresses, world: company.loop.world),
       clock: clock)
-    let sources = StorefrontSources(titles: company, showcase: home, seller: nil, trailers: trailers) { _ in true }
+    let sources = StorefrontSources(
+      titles: company, showcase: home, seller: nil, trailers: trailers,
+      hasBackdrop: { !$0.contains("bare") && !$0.contains("still") }, hasPoster: { !$0.contains("bare") })
     service = StorefrontService(sources, session: company.session, shelf: company.shelf, brand: brand, clock: clock) {
       _ in []
     }
@@ -71,6 +73,13 @@ private final class Location {
 
   private func setEncode(_ id: String, _ columns: String) throws {
     try company.cql("UPDATE marquee.encodes SET \(columns) WHERE video_id = '\(id)'")
+  }
+
+  @Test(arguments: [("bare", "{assets}/icon-512.png"), ("still", "poster?width=640"), ("film", "backdrop?width=1280")])
+  func aLinkPreviewIsNeverTheGeneratedPoster(id: String, image: String) throws {
+    try publish(id)
+    let tag = try site.get("/title/\(id)").text.split(separator: "\n").first { $0.contains("og:image") }
+    #expect(tag?.contains(image) == true)
   }
 
   private func trailer(of id: String) throws -> SiteAnswer { try site.get("/api/v1/storefront/titles/\(id)/trailer") }
