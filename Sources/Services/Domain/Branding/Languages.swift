@@ -1,6 +1,7 @@
 // The built-in and the uploaded languages, and the choice among them.
 
 import HTTP
+import Web
 
 struct Languages {
   private static let maxWishes = 16
@@ -8,21 +9,24 @@ struct Languages {
   let tags: [String]
   private var tables: [String: [String: String]] = ["en": [:], "de": BuiltInTexts.german]
 
-  /// An uploaded text replaces a built-in one. `pt-BR` takes what it lacks from `pt`.
+  /// An uploaded text replaces a built-in one. `pt-BR` takes what it lacks from `pt`, but `zh-Hant` nothing from `zh`.
   init(uploaded: [String: [String: String]]) {
-    for (tag, texts) in uploaded.sorted(by: { $0.key < $1.key }) {
-      tables[tag] = texts.merging(tables[Self.primary(tag)] ?? [:]) { own, _ in own }
+    for (name, texts) in uploaded.sorted(by: { $0.key < $1.key }) {
+      let tag = LanguageTag(name)
+      let general = tag.closest(among: tables.keys.filter { LanguageTag($0).covers(tag) })
+      tables[name] = texts.merging(tables[general ?? name] ?? [:]) { own, _ in own }
     }
     tags = ["en"] + tables.keys.filter { $0 != "en" }.sorted()
   }
 
   func texts(of tag: String) -> [String: String] { tables[tag] ?? [:] }
 
-  /// The first wish that can be met, exactly or in another region's form. Otherwise English.
+  /// The first wish that can be met, exactly or in the language's nearest form. Otherwise English.
   func best(of wishes: [String]) -> String {
-    for wish in wishes.lazy.map({ $0.lowercased() }) {
-      let exact = tags.first { $0.lowercased() == wish }
-      if let tag = exact ?? tags.first(where: { Self.primary($0) == Self.primary(wish) }) { return tag }
+    for wish in wishes {
+      if tables[wish] != nil { return wish }
+      let primary = wish.prefix(2).lowercased()
+      if let tag = LanguageTag(wish).closest(among: tags.filter { $0.hasPrefix(primary) }) { return tag }
     }
     return "en"
   }
@@ -40,6 +44,4 @@ struct Languages {
     let ranked: [String] = accepted.filter { $0.weight > 0 }.sorted { $0.weight > $1.weight }.map(\.tag)
     return chosen.map { String($0.dropFirst("language=".count)) } + ranked
   }
-
-  private static func primary(_ tag: String) -> String { String(tag.prefix { $0 != "-" && $0 != "_" }) }
 }

@@ -3,6 +3,7 @@
 import Base
 import HTTP
 import Viewers
+import Web
 
 /// What a title is to viewers. A schedule is no event that somebody must bring about: it is live from its time on.
 public enum PublicationState: String, CaseIterable, Sendable {
@@ -119,8 +120,17 @@ public struct Title: Hashable, Sendable {
 
   /// In a language that it has, else as it is.
   public func text(in language: String?) -> Translation {
-    let found = language.flatMap { translations[$0] ?? translations[String($0.prefix { $0 != "-" })] }
+    let found = language.flatMap { translations[$0] ?? generalTranslation(for: $0) }
     return Translation(title: found?.title ?? title, synopsis: found?.synopsis ?? synopsis)
+  }
+
+  private func generalTranslation(for language: String) -> Translation? {
+    guard !translations.isEmpty else { return nil }
+    let primary = String(language.prefix { $0 != "-" })
+    let related = translations.keys.filter { $0.hasPrefix(primary) }
+    guard related.contains(where: { $0 != primary }) else { return translations[primary] }
+    let tag = LanguageTag(language)
+    return translations[tag.closest(among: related.filter { LanguageTag($0).covers(tag) }) ?? primary]
   }
 
   /// In the order in which a new viewer meets them: the specials of season 0 come last.

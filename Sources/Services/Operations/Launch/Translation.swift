@@ -8,6 +8,7 @@ struct Translation: Sendable {
   static let maxFileBytes = 2 << 20
   private static let maxTextBytes = 2000
   private static let maxTableBytes = 512 << 10
+  private static let maxTagBytes = 35
   private static let maxFaultsShown = 5
 
   let language: String
@@ -27,7 +28,15 @@ struct Translation: Sendable {
     }
     self.language = try Self.canonical(tag)
     warnings = file.warnings
-    try take(file.units)
+    let filled = file.units.filter { !$0.target.allSatisfy(\.isWhitespace) }
+    try take(filled.filter { $0.state != .draft })
+    warn("Skipped drafts, which are marked as needing work", filled.filter { $0.state == .draft })
+    warn(
+      "Published texts that are still marked as needing translation or review",
+      filled.filter { $0.state == .unconfirmed })
+    if texts.isEmpty, filled.contains(where: { $0.state == .draft }) {
+      throw .unusableFile("Its translations are all drafts. Mark the finished ones as translated.")
+    }
     guard !texts.isEmpty else {
       throw .unusableFile("It translates no text. Put each translation in <target>, and leave <source> as it is.")
     }
@@ -36,23 +45,32 @@ struct Translation: Sendable {
     }
   }
 
-  /// A language with an optional script and region: `pt_br` becomes `pt-BR`.
+  /// A language with an optional script, region, variants and private-use part: `pt_br` becomes `pt-BR`.
   static func canonical(_ tag: String) throws(Problem) -> String {
-    let form = /([a-z]{2,3})(?:[-_]([a-z])([a-z]{3}))?(?:[-_]([a-z]{2}|[0-9]{3}))?/
-    guard tag.allSatisfy(\.isASCII), let match = tag.lowercased().wholeMatch(of: form) else {
-      throw .badRequest("\(quoted(tag)) is not a language tag. Use one such as fr, pt-BR or zh-Hant.")
-    }
+    let form =
+      #/
+      ([a-z]{2,3}) (?:-([a-z])([a-z]{3}))? (?:-([a-z]{2}|[0-9]{3}))?
+      ((?:-[a-z0-9]{5,8}|-[0-9][a-z0-9]{3})*) (-x(?:-[a-z0-9]{1,8})+)?
+      /#
+    let refusal = Problem.badRequest("\(quoted(tag)) is not a language tag. Use one such as fr, pt-BR or zh-Hant.")
+    guard tag.utf8.count <= maxTagBytes, tag.allSatisfy(\.isASCII),
+      let match = tag.lowercased().replacing("_", with: "-").wholeMatch(of: form)
+    else { throw refusal }
+    // Browsers throw at a repeated variant.
+    let variants = match.5.split(separator: "-")
+    guard Set(variants).count == variants.count else { throw refusal }
     let script: String? = match.2.map { $0.uppercased() + String(match.3 ?? "") }
-    return [String(match.1), script, match.4?.uppercased()].compactMap(\.self).joined(separator: "-")
+    let start = [String(match.1), script, match.4?.uppercased()].compactMap(\.self).joined(separator: "-")
+    return "\(start)\(match.5)\(match.6 ?? "")"
   }
 
   private mutating func take(_ units: [XLIFF.Unit]) throws(Problem) {
     let known = Dictionary(BuiltInTexts.english.map { (Self.key($0), $0) }) { first, _ in first }
     var faults: [String] = []
-    var unknown: [String] = []
-    for unit in units where !unit.target.allSatisfy(\.isWhitespace) {
+    var unknown: [XLIFF.Unit] = []
+    for unit in units {
       guard let english = known[Self.key(unit.source)] else {
-        unknown.append(unit.source)
+        unknown.append(unit)
         continue
       }
       // An editor may have wrapped or indented it. No-break spaces are the translator's.
@@ -66,9 +84,12 @@ struct Translation: Sendable {
       let more = faults.count > Self.maxFaultsShown ? " There are \(faults.count) such faults in all." : ""
       throw .unusableFile(faults.prefix(Self.maxFaultsShown).joined(separator: " ") + more)
     }
-    if let first = unknown.first {
-      warnings.append("Ignored texts that this release does not have: \(unknown.count), such as \(Self.quoted(first)).")
-    }
+    warn("Ignored texts that this release does not have", unknown)
+  }
+
+  private mutating func warn(_ text: String, _ units: [XLIFF.Unit]) {
+    guard let first = units.first else { return }
+    warnings.append("\(text): \(units.count), such as \(Self.quoted(first.source)).")
   }
 
   private func fault(of text: String, for english: String) -> String? {

@@ -9,6 +9,23 @@ struct XLIFF {
     var source: String
     /// Empty if it is not translated.
     var target: String
+    var state = State.finished
+  }
+
+  enum State: Comparable {
+    case finished
+    /// Marked as untranslated or unreviewed. So is a template that was filled in with a text editor.
+    case unconfirmed
+    /// A translator has marked it as needing work.
+    case draft
+
+    init(attribute: String) {
+      switch attribute {
+      case "needs-l10n", "needs-adaptation": self = .draft
+      case "new", "initial": self = .unconfirmed
+      default: self = attribute.hasPrefix("needs-") ? .unconfirmed : .finished
+      }
+    }
   }
 
   private static let remedy = "Download the template, translate it, and save it as XLIFF 1.2 or 2.0."
@@ -81,6 +98,7 @@ struct XLIFF {
       let state = part.all("target").first?.attributes["state"] ?? part.attributes["state"] ?? ""
       let isCopy = target == source && ["new", "needs-translation", "initial"].contains(state)
       if part.name != "ignorable", target.isEmpty || isCopy { isWhole = false }
+      unit.state = max(unit.state, State(attribute: state))
       unit.source += source
       unit.target += target.isEmpty ? source : target
     }

@@ -50,6 +50,8 @@ public final class RequestContext {
   public let deadline: Instant?
   /// Whom it is about, where its path is not to be written down.
   public var subject: String?
+  /// A member of staff who acts by password, without a token. Setting it puts the request into the audit log.
+  public var staffName: String?
   /// The client has closed its side of the connection, so it has probably given up.
   public var hasClientLeft = false
   /// While it is set, `StrongSession` reads from one replica. Only `OutageGrace` sets it.

@@ -56,4 +56,22 @@ import Web
       #expect(problem?.detail.contains(cause) == true, "\(cause)")
     }
   }
+
+  @Test(arguments: [("needs-l10n", false), ("needs-translation", true), ("needs-review-translation", true)])
+  func anUnfinishedTextIsCounted(state: String, isPublished: Bool) throws {
+    let units = [XLIFF.Unit(source: "Home", target: "Accueil"), XLIFF.Unit(source: "War", target: "Guerre")]
+    let text = XLIFF.text(of: units, language: "fr").replacing(#""translated">Guerre"#, with: #""\#(state)">Guerre"#)
+    let translation = try read(text)
+    #expect(translation.texts["Home"] != nil && (translation.texts["War"] != nil) == isPublished)
+    #expect(translation.warnings.first?.hasSuffix(#": 1, such as "War"."#) == true)
+  }
+
+  @Test func aTagMayHaveVariants() throws {
+    for tag in ["ca-valencia", "de-CH-1996", "sr-Latn-RS-ijekavsk", "es-419", "de-x-formal"] {
+      #expect(try Translation.canonical(tag.uppercased()) == tag)
+    }
+    for tag in ["ca-", "de-1996-1996", "de-x", "catalan"] {
+      #expect(throws: Problem.self) { try Translation.canonical(tag) }
+    }
+  }
 }
