@@ -154,7 +154,8 @@ struct ClusterRestore {
 
   private func finishServices(_ plan: RestorePlan, _ result: inout BackupResult) async throws {
     result.notes += try await MediaTransfer(work: work).restore()
-    let restore = Restore(seconds: plan.seconds)
+    let later = BackedUpWrites(after: plan, work: work)
+    let restore = Restore(seconds: plan.seconds, laterWrites: later)
     for service in context.host.services { try await service.finish(restore) }
     let erasures = try await target.erasures(after: plan.base)
     let accounts = erasures.filter { $0.kind == .account }
@@ -167,7 +168,10 @@ struct ClusterRestore {
     result.report(erasures)
     try await context.erasures.register(target.address)
     let targets = try await context.erasures.targets().joined(separator: ", ")
-    result.notes += restore.notes
+    result.notes += restore.notes + later.notes
+    result.notes.append(
+      "Access is as it was at \(timeText(plan.seconds)). Repeat later take-downs, licence changes and removals of staff"
+        + " (check `marquee staff list`). Later password changes and sign-outs are undone too.")
     result.notes.append(
       "This cluster adds its erasures to: \(targets). If it is only a copy, run `marquee backup forget` for each.")
   }

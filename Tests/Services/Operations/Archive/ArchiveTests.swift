@@ -164,6 +164,57 @@ import World
     #expect(count(in: "log") == 12)
   }
 
+  @Test(arguments: [1 << 20, 2000]) func laterValuesAreTheNewestInAnyMemory(maxBytes: Int) throws {
+    let body = Column(name: "body", type: .text, kind: .regular, id: 2)
+    let keys = [
+      Column(name: "k", type: .blob, kind: .partitionKey, id: 0),
+      Column(name: "c", type: .text, kind: .clustering, id: 1),
+    ]
+    let table = Table(
+      id: UUID(high: 1, low: 1), incarnation: 1, keyspace: "ks", name: "t", columns: keys + [body], options: .init(),
+      nextColumnID: 3)
+    func rows(_ numbers: Range<UInt8>, kind: String = "a", at seconds: Int64) throws -> [Partition] {
+      var clustering: [UInt8] = []
+      try ClusteringCodec.encode(Array(kind.utf8), type: .text, isDescending: false, to: &clustering)
+      let row = Row(cells: [Cell(column: 2, timestampMicroseconds: seconds * 1_000_000, value: [UInt8(seconds / 1000)])]
+      )
+      return numbers.map {
+        Partition(
+          key: PartitionKey(token: Murmur3.token(of: [$0]), bytes: [$0]), entries: [.row(clustering: clustering, row)])
+      }
+    }
+    var records = WriteRecords()
+    for (numbers, kind, seconds): (Range<UInt8>, String, Int64) in [
+      (0..<10, "a", 9000), (0..<20, "a", 8000), (0..<40, "ab", 9000), (0..<40, "a", 4999),
+    ] {
+      for partition in try rows(numbers, kind: kind, at: seconds) {
+        records.append(Mutation(table: table.id, incarnation: 1, partition: partition), seconds: seconds)
+      }
+    }
+    let segment = LogSegment(number: 0, from: 8000, until: 9001, records: records, hasMore: false)
+    let object = LogObject(segment, hostID: table.id, history: .first, needed: 1, shippedSeconds: 9001)
+    var chunker = RowChunker(meanBytes: 1000)
+    let stored = try rows(0..<30, at: 6000) + rows(30..<40, at: 1000)
+    let chunks =
+      chunker.add(stored.sorted { PartitionKey.precedes($0.key, $1.key) }) + [chunker.finish()].compactMap(\.self)
+    let lock = try lock(.shared, host: 1)
+    try loop.run {
+      var manifest = Manifest()
+      for bytes in chunks.map(\.bytes) + [[99]] {
+        manifest.tables[1, default: []].append(Manifest.Chunk(name: try await target.putChunk(bytes), tokens: .all))
+      }
+      try await target.commit(manifest, as: BaseName(seconds: 7000, beganSeconds: 7000, random: [1]), under: lock)
+      try await target.ship(segment.records, as: object)
+      var values = LaterValues(in: target, history: .first, since: 5000) {}
+      values.maxBytes = maxBytes
+      var seen = [[UInt8]](repeating: [], count: 40)
+      try await values.read(body, of: table, prefix: [Array("a".utf8)]) { seen[Int($0.bytes[0])] += $1 }
+      let byTens: [[UInt8]] = [[9], [8], [6], []]
+      #expect(seen == seen.indices.map { byTens[$0 / 10] })
+      #expect(values.skippedKeys.count == 1)
+    }
+  }
+
   @Test func anIntactObjectThatARestoreCannotUseFailsVerification() throws {
     let lock = try lock(.shared, host: 1)
     let verification = Verification(target, rehearse: { _ in }, didRead: { _, _, _ in })
