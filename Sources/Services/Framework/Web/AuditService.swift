@@ -9,6 +9,7 @@ import World
 extension AdmittedRequest {
   /// Not what customers do, nor the copies that nodes send one another.
   var isAudited: Bool {
+    if context.staffName != nil { return true }
     guard case .scope = route.access, bearer != nil || route.listener == .admin else { return false }
     return route.method != .get || route.access == .support
   }
@@ -35,13 +36,15 @@ public final class AuditService {
 
   /// Notes a request that was served; whoever asked is answered whether or not the store takes it.
   func note(_ request: WebRequest, of route: Route, status: Int) async {
-    let who = request.bearer?.subject ?? ""
+    let byPassword = RequestContext.current?.staffName.map { Bearer.staffPrefix + $0 }
+    let who = byPassword ?? request.bearer?.subject ?? ""
+    let secrets = byPassword == nil ? ["password"] : ["password", "code"]
     let about = RequestContext.current?.subject ?? route.path(with: request.parameters)
     logger.info(
       "staff action", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
     let id = world.timeUUIDs.next()
     let what = request.json.json.members.map { members in
-      let body = JSON.object(members.filter { $0.key != "password" })
+      let body = JSON.object(members.filter { !secrets.contains($0.key) })
       return String(decoding: body.utf8.prefix(Self.maxBodyBytes), as: UTF8.self)
     }
     _ = try? await session.execute(

@@ -3,6 +3,7 @@
 
 import Base
 import Crypto
+import Sessions
 import Web
 import World
 
@@ -66,6 +67,7 @@ struct StaffAuthenticator {
 
   private func enrol(_ request: WebRequest) async throws -> TOTPSecret {
     let (member, code) = try await checkPassword(request)
+    RequestContext.current?.staffName = member.name
     let secret = entropy.bytes(TOTP.secretBytes)
     if member.totp.isEnrolled {
       try await attempt(code, by: member) { state, code in
@@ -84,6 +86,7 @@ struct StaffAuthenticator {
 
   private func confirm(_ request: WebRequest) async throws -> RecoveryCodes {
     let (member, code) = try await checkPassword(request)
+    RequestContext.current?.staffName = member.name
     guard !member.totp.pendingSecret.isEmpty else {
       throw Problem(409, "totp-unstarted", "No enrolment is waiting to be confirmed", "Start one first.")
     }

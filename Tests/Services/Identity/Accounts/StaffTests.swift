@@ -1,6 +1,7 @@
 import Base
 import Crypto
 import HTTP
+import TestStore
 import TestWeb
 import Testing
 import Web
@@ -60,6 +61,21 @@ import Web
     let session = bed.available
     _ = try site.loop.run { try await session.execute("ALTER TABLE marquee_strong.staff DROP totp") }
     #expect(try site.ask(.get, "/staff", token: hire("olga", "operator"), json: "").status == 200)
+  }
+
+  @Test func theAuditLogNamesSearchedAccountsAndEnrolments() throws {
+    let token = try hire("sam", "support")
+    let userID = try #require(try bed.signUp().json?["user_id"]?.string)
+    for search in ["ada@example.org", "ada"] {
+      _ = try site.ask(.get, "/customers?search=\(search)", token: token, json: "")
+    }
+    for password in ["open sesame", "a wrong one"] {
+      _ = try site.ask(
+        .post, "/api/v1/staff/totp", token: "", json: #"{"name":"sam","password":"\#(password)","code":"1"}"#)
+    }
+    let entries = bed.bed.rows("SELECT who, about, what FROM marquee.audit")
+    #expect(entries.count { $0.contains("account \(userID)") } == 2)
+    #expect(entries.filter { $0.contains("totp") } == [#"\#(Bearer.staffPrefix)sam|/api/v1/staff/totp|{"name":"sam"}"#])
   }
 
   @Test func strangersLearnNothing() throws {

@@ -11,6 +11,7 @@ import World
 /// Loop-bound.
 struct CustomerList {
   private static let maxPage = 500
+  private static let maxAudited = 5
   /// What one request of a search reads.
   private static let scannedRows = 2000
   private static let columns = [
@@ -61,6 +62,7 @@ struct CustomerList {
   private func page(_ query: RequestValue, limit: Int) async throws -> APIPage<Customer> {
     let search = try query.optional("search")?.text().withoutSurroundingSpace.lowercased() ?? ""
     if let userID = try await exactMatch(search), let user = try await available.read(UserTable.user(userID)) {
+      audit([userID])
       return APIPage([try await customer(userID, user)], nextCursor: nil)
     }
     let cursors = Cursors(of: "customers \(search)")
@@ -71,7 +73,15 @@ struct CustomerList {
     var last = users.count == rowLimit ? users.last : nil
     if matches.count > limit { last = matches[limit - 1] }
     let customers = try await spawner.mapInBatches(Array(matches.prefix(limit))) { try await customer($0.id, $0) }
+    if !search.isEmpty, !customers.isEmpty { audit(customers.map(\.userID)) }
     return APIPage(customers, nextCursor: cursors.cursor(at: try last?.id.description))
+  }
+
+  /// Has the audit log name the accounts that a search shows.
+  private func audit(_ userIDs: [UUID]) {
+    let names = userIDs.prefix(Self.maxAudited).map { "account \($0)" }
+    let rest = userIDs.count > names.count ? " and \(userIDs.count - names.count) more" : ""
+    RequestContext.current?.subject = names.joined(separator: ", ") + rest
   }
 
   private func exactMatch(_ search: String) async throws -> UUID? {
