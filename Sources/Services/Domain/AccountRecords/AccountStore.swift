@@ -78,7 +78,7 @@ public final class AccountStore {
   /// One stream, without its device's name; nil once its end has been acknowledged.
   public func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
     let select = SimpleStatement(
-      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at, lock_id FROM \(Self.table)"
+      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at, lock_id, profile_id FROM \(Self.table)"
         + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
     return try await session.readCommitted(select).first.map(PlayingStream.init)
   }
@@ -121,6 +121,15 @@ extension AccountStore {
     SimpleStatement("UPDATE \(table) SET password = ? WHERE user_id = ?", [.text(password), .uuid(userID)])
   }
 
+  /// Whether the viewer has used a code that was sent to the account's current email address.
+  public static func isEmailConfirmed(_ userID: UUID) -> TableRead<Bool> {
+    TableRead("SELECT is_confirmed FROM \(table) WHERE user_id = ? LIMIT 1", [.uuid(userID)]) {
+      rows throws(QueryFailure) in
+      let isConfirmed: Bool? = try rows.first?.optional("is_confirmed")
+      return isConfirmed == true
+    }
+  }
+
   public static func confirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = true WHERE user_id = ?", [.uuid(userID)])
   }
@@ -156,11 +165,12 @@ extension AccountStore {
 
   public static func put(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
-      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan, lock_id)"
-        + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan, lock_id, profile_id)"
+        + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(stream.id), .uuid(stream.sessionID), .text(stream.device), .text(stream.videoID),
         .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.stored), stream.lockID.map { .uuid($0) } ?? .unset,
+        stream.profileID.map { .uuid($0) } ?? .unset,
       ])
   }
 
@@ -240,6 +250,7 @@ extension PlayingStream {
     heldUntilMilliseconds = try row.required("held_until")
     plan = try row.optional("plan").flatMap(Entitlement.init(stored:))
     lockID = try row.optional("lock_id")
+    profileID = try row.optional("profile_id")
     if let bytes: Int64 = try row.optional("turn") {
       budget = StreamBudget(endsAtMilliseconds: try row.required("used_at"), bytes: bytes)
     }

@@ -74,6 +74,8 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   /// The plan that its manifest was cut to.
   public var plan: Entitlement?
   public var heldUntilMilliseconds: Int64 = 0
+  /// Nil if an earlier release began the stream.
+  public var profileID: UUID?
   /// That of its profile, if it has a PIN.
   public var lockID: UUID?
   /// Nil unless the stream is metered.

@@ -46,6 +46,8 @@ public protocol Service: AnyObject {
   func forget(account userID: UUID) async throws
   /// Deletes what it stores about a profile. It may be called again.
   func forget(profile profileID: UUID) async throws
+  /// Deletes a removed profile's rows from the account's partitions. It may be called again.
+  func forget(profile profileID: UUID, inAccount userID: UUID) async throws
   /// Adds the files that its rows refer to. It may be called again.
   func backUp(filesTo archive: any FileArchive) async throws
   /// Brings back the files that its restored rows refer to. It may be called again.
@@ -77,6 +79,7 @@ extension Service {
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] { [] }
   public func forget(account userID: UUID) async throws {}
   public func forget(profile profileID: UUID) async throws {}
+  public func forget(profile profileID: UUID, inAccount userID: UUID) async throws {}
   public func backUp(filesTo archive: any FileArchive) async throws {}
   public func restore(filesFrom archive: any FileArchive) async throws {}
   public func finish(_ restore: Restore) async throws {}

@@ -147,7 +147,10 @@ struct Profiles {
     try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
     let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
-    if isOwn { try await clearAway(profile: id) }
+    if isOwn {
+      try await clearAway(profile: id)
+      for service in services() { try await service.forget(profile: id, inAccount: userID) }
+    }
     try await store.change(userID) { record in
       guard record.profiles.contains(id) else { return ((), []) }
       let kept = record.downloads.filter { $0.profileID == id }.map { AccountStore.remove($0, of: userID) }

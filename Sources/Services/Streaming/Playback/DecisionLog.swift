@@ -46,6 +46,9 @@ public struct PlaybackDecision: APIListItem {
 /// Loop-bound.
 struct DecisionLog {
   private static let maxShown = 50
+  private static let pageRows = 2000
+  /// Far ahead, and within the range of a time-based UUID.
+  private static let latestMilliseconds: Int64 = 1 << 45
 
   let session: AvailableSession
   let clock: any Clock
@@ -78,15 +81,47 @@ struct DecisionLog {
   }
 
   /// The newest first.
-  func decisions(about userID: UUID) async throws(QueryFailure) -> [PlaybackDecision] {
+  func decisions(about userID: UUID, before milliseconds: Int64 = .max, limit: Int = maxShown)
+    async throws(QueryFailure) -> [PlaybackDecision]
+  {
+    let end = TimeUUIDs.first(atMilliseconds: max(0, min(milliseconds, Self.latestMilliseconds)))
     let rows = try await session.execute(
       "SELECT playback_session_id, profile_id, video_id, refusal, why FROM marquee.playback_decisions"
-        + " WHERE user_id = ? LIMIT \(Self.maxShown)", [.uuid(userID)])
+        + " WHERE user_id = ? AND playback_session_id < ? LIMIT ?", [.uuid(userID), .uuid(end), .int(limit)])
     return try rows.map { row throws(QueryFailure) in
       let id: UUID = try row.required("playback_session_id")
       return PlaybackDecision(
         atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, sessionID: id, profileID: try row.required("profile_id"),
         videoID: try row.required("video_id"), refusal: try row.optional("refusal"), why: try row.optional("why"))
+    }
+  }
+
+  /// One page for the export, with only the person's profiles.
+  func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    var page = try await decisions(about: person.userID, before: milliseconds, limit: Self.pageRows)
+    var next = page.count == Self.pageRows ? page.last?.atMilliseconds : nil
+    // The page may have ended within a millisecond.
+    if let last = next, page[0].atMilliseconds > last {
+      page.removeAll { $0.atMilliseconds == last }
+      next = last + 1
+    }
+    page.removeAll { !person.profileIDs.contains($0.profileID) }
+    return APIFields.members { field in
+      field("playback_decisions", &page)
+      field("playback_decisions_continue_before_ms", &next)
+    }
+  }
+
+  func forget(profile profileID: UUID, inAccount userID: UUID, spawner: Spawner) async throws {
+    let select = "SELECT playback_session_id, profile_id FROM marquee.playback_decisions WHERE user_id = ?"
+    try await session.scan(select, [.uuid(userID)], pageRows: 200, spawner: spawner) { rows in
+      let deletions = try rows.filter { try $0.optional("profile_id") == profileID }.map { row in
+        SimpleStatement(
+          "DELETE FROM marquee.playback_decisions WHERE user_id = ? AND playback_session_id = ?",
+          [.uuid(userID), .uuid(try row.required("playback_session_id") as UUID)])
+      }
+      _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(clock))
+      return true
     }
   }
 

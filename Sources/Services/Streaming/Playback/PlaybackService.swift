@@ -65,9 +65,13 @@ public final class PlaybackService: Service {
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     try await history.data(about: person, before: milliseconds)
-      + [JSON.Member("playback_decisions", decisions.decisions(about: person.userID).apiJSON)]
+      + decisions.data(about: person, before: milliseconds)
   }
 
   public func forget(account userID: UUID) async throws { try await decisions.forget(account: userID) }
   public func forget(profile profileID: UUID) async throws { try await history.forget(profile: profileID) }
+
+  public func forget(profile profileID: UUID, inAccount userID: UUID) async throws {
+    try await decisions.forget(profile: profileID, inAccount: userID, spawner: history.world.spawner)
+  }
 }

@@ -60,6 +60,7 @@ struct StreamStarts {
         videoID: grant.feature.playedID)
       stream.plan = grant.plan
       stream.budget = budget
+      stream.profileID = client.profile.id
       stream.lockID = client.profile.lockID
       return stream
     }

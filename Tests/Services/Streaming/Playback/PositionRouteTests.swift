@@ -109,6 +109,23 @@ private final class NoOthers: MediaDirectory {
     #expect(bed.rows("SELECT episode_id FROM marquee.episode_positions").isEmpty)
   }
 
+  @Test func decisionsAreExportedAndDeletedWithTheirProfile() throws {
+    let other = UUID(random: 7, 7)
+    for number in 0..<61 {
+      try company.cql(
+        "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id)"
+          + " VALUES (\(other), maxTimeuuid(\(1000 + number)), \(number < 60 ? profile : other), 'film')")
+    }
+    func exported(_ profileIDs: [UUID], before: Int64 = .max) throws -> Int? {
+      let person = Person(userID: other, profileIDs: profileIDs)
+      let data = JSON.object(try company.loop.run { try await service.data(about: person, before: before) })
+      return data["playback_decisions"]?.array?.count
+    }
+    #expect(try [exported([profile]), exported([other]), exported([profile], before: 1010)] == [60, 1, 10])
+    try company.loop.run { try await service.forget(profile: profile, inAccount: other) }
+    #expect(try exported([profile, other]) == 1)
+  }
+
   @Test func aLateReportKeepsThePositionOfItsOwnEpisode() throws {
     try report(20_000, of: "e1")
     #expect(try resumePosition("e2") == 0)
