@@ -45,6 +45,17 @@ extension Command {
         _ = try ask(.delete, "/email-change", $0)
         return CommandResult(.object(["email": .string($0.words[0])]), "the email address stays \($0.words[0])")
       },
+      .remote(
+        ["account", "bounce"], "Records that emails to an account cannot be delivered.", positions: ["EMAIL"],
+        notes: "Use it for a hard bounce that your mail provider reports. Billing notices and invitations then stop."
+      ) {
+        _ = try ask(.put, "/bounce", $0)
+        return CommandResult(.object(["email": .string($0.words[0])]), "recorded a bounce for \($0.words[0])")
+      },
+      .remote(["account", "clear-bounce"], "Resumes emails to an account after a bounce.", positions: ["EMAIL"]) {
+        _ = try ask(.delete, "/bounce", $0)
+        return CommandResult(.object(["email": .string($0.words[0])]), "\($0.words[0]) gets all emails again")
+      },
       .remote(["account", "sign-out"], "Signs out all devices of an account.", positions: ["EMAIL"]) { arguments in
         _ = try ask(.delete, "/sessions", arguments)
         return CommandResult(
@@ -75,6 +86,10 @@ enum AccountText {
   static func of(_ account: CustomerAccount) -> String {
     var text = "\(account.userID)  plan \(account.plan.isEmpty ? "basic" : account.plan)  \(account.country)\n"
     if let pending = account.pendingEmail { text += "  \(change(pending))\n" }
+    if let bounce = account.bounce {
+      text +=
+        "  an email bounced at \(CivilTime.timestampText(milliseconds: bounce.atMilliseconds)): \(bounce.reason)\n"
+    }
     for session in account.sessions {
       let films = account.streams.filter { $0.device == session.device }.map(\.videoID)
       let kept = account.downloads.count { $0.sessionID == session.id }

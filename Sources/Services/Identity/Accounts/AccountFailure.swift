@@ -29,6 +29,8 @@ enum AccountFailure: ProblemConvertible, Equatable {
   case noMailServer
   /// It needs feature level 4.
   case upgrading
+  case needsLevel5
+  case tooManyEmails
 
   var problem: Problem {
     switch self {
@@ -50,6 +52,9 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .noMailServer: Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
     case .upgrading:
       Problem(409, "feature-level", "This needs feature level 4", "An operator must finish the upgrade first.")
+    case .needsLevel5:
+      Problem(409, "feature-level", "This needs feature level 5", "An operator must finish the upgrade first.")
+    case .tooManyEmails: Problem(429, "email-limit", "This address has been sent too many emails", "Try again later.")
     case .noProfile: Problem(404, "no-profile", "This account has no such profile")
     case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It does not need to be unlocked.")
     case .wrongPIN: Problem(403, "wrong-pin", "The PIN is wrong", pointer: "/pin")
@@ -66,6 +71,7 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .lastProfile: Problem(409, "profiles", "The last profile cannot be removed", "Add another profile first.")
     }
   }
+
 }
 
 extension LoginRefusal: ProblemConvertible {

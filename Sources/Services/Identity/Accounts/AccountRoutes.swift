@@ -20,6 +20,7 @@ private struct AccountSummary: APIObject {
   var hasBilling: Bool?
   var details = AccountDetails()
   var pendingEmail: PendingEmail?
+  var bounce: EmailBounce?
 
   mutating func list(_ field: inout APIFields) {
     field("email", &email)
@@ -33,6 +34,7 @@ private struct AccountSummary: APIObject {
     field("has_billing", &hasBilling, "Whether billing is enabled. See /api/v1/billing.")
     details.list(&field)
     field("pending_email", &pendingEmail, "A change of the email address that has not applied yet.")
+    field("email_bounce", &bounce, "Present while emails to the account's address cannot be delivered.")
   }
 }
 
@@ -76,7 +78,7 @@ struct AccountRoutes {
     summary.hasBilling = seller == nil ? nil : true
     summary.plan = plan?.rawValue
     summary.details = try await personalData.details(of: userID)
-    summary.pendingEmail = try? await personalData.emailChanges.pending(of: userID)?.shown
+    try? await addEmailState(of: userID, to: &summary)
     guard let plan else { return summary }
     // Without a quorum the account is still shown, but not its limits.
     let terms = seller?.supportsOwnPlans == true ? try? await seller?.terms(of: userID, tier: plan) : PlanTerms(plan)
@@ -86,6 +88,11 @@ struct AccountRoutes {
     summary.maxDownloads = terms?.limits.maxDownloads
     summary.maxLines = terms?.limits.maxLines
     return summary
+  }
+
+  private func addEmailState(of userID: UUID, to summary: inout AccountSummary) async throws {
+    summary.pendingEmail = try await personalData.emailChanges.pending(of: userID)?.shown
+    summary.bounce = try await personalData.emailChanges.bounces.bounce(of: userID)
   }
 
   var routes: [Route] {
@@ -122,7 +129,8 @@ struct AccountRoutes {
         query: [
           RouteField(
             "before_ms", .integer, format: "int64", isRequired: false,
-            "Returns viewing history older than this time. Use continues_before_ms of the previous response.")
+            "Returns viewing history and playback decisions older than this time. Use continues_before_ms or"
+              + " playback_decisions_continue_before_ms of the previous response.")
         ],
         answers: [(200, "One field for each kind of data."), (400, "before_ms is not an integer."), noQuorum],
         result: .freeForm
@@ -144,7 +152,7 @@ struct AccountRoutes {
         guard try await passwords.isRight(password, of: userID, from: request.place) else {
           throw AccountFailure.wrongPassword
         }
-        try await personalData.erase(userID)
+        try await personalData.eraseAndConfirm(userID)
         logger.info("an account was erased", ["account": "\(userID)"])
         return WebResponse(204)
       },

@@ -41,12 +41,15 @@ public final class AccountService: Service {
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(
       store: store, available: available, strong: strong, passwords: passwords, clock: clock, services: services)
-    let throttle = EmailThrottle(available: available, clock: clock)
+    let throttle = EmailThrottle(available: available, addresses: addresses, clock: clock)
     queue = EmailQueue(available: available, world: world, featureLevel: featureLevel)
-    let changes = EmailChanges(table: changeTable, store: store, queue: queue)
+    let bounces = EmailBounces(strong: strong, clock: clock, featureLevel: featureLevel)
+    let former = FormerAddresses(available: available, addresses: addresses, world: world, featureLevel: featureLevel)
+    let changes = EmailChanges(table: changeTable, store: store, queue: queue, former: former, bounces: bounces)
     outbox = post.map { [queue] in
-      let delivery = EmailDelivery(queue: queue, codes: codes, changes: changes, post: $0, logger: logger)
-      return EmailOutbox(delivery: delivery, isPaused: isEmailPaused)
+      let composer = EmailComposer(available: available, codes: codes, changes: changes, seller: seller, post: $0)
+      let delivery = EmailDelivery(queue: queue, composer: composer, logger: logger)
+      return EmailOutbox(delivery: delivery, throttle: throttle, isPaused: isEmailPaused)
     }
     outcomes = post?.outcomes ?? EmailOutcomes(clock: clock, logger: logger)
     registration = Registration(
@@ -55,15 +58,15 @@ public final class AccountService: Service {
       plan: seller == nil ? .basic : nil,
       areUsersMigrating: areUsersMigrating)
     personalData = PersonalData(
-      store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes, clock: clock,
-      services: services)
+      store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes,
+      erasureEmails: outbox?.erasures, clock: clock, services: services)
     userMigration = UserMigration(store: store, addresses: addresses, profiles: profiles, logger: logger)
     signOuts = store.signOuts
     self.streams = streams
 
     let session = SessionRoutes(registration: registration, sessions: sessions, passwords: passwords)
-    let email = EmailRoutes(
-      store: store, addresses: addresses, passwords: passwords, codes: codes, throttle: throttle, outbox: outbox)
+    let email = EmailRoutes(store: store, passwords: passwords, codes: codes, bounces: bounces)
+    let requests = EmailRequestRoutes(changes: changes, addresses: addresses, throttle: throttle, outbox: outbox)
     let change = EmailChangeRoutes(
       changes: changes, addresses: addresses, passwords: passwords, codes: codes, throttle: throttle, outbox: outbox)
     let customers = CustomerList(
@@ -85,9 +88,10 @@ public final class AccountService: Service {
       featureLevel: featureLevel)
     let browser = BrowserRoutes(registration: registration, sessions: sessions, byCode: byCode)
     routes = [
-      session.signInRoutes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes, locks.routes,
-      slots.downloadRoutes, account.routes, change.viewerRoutes, support.routes, change.supportRoutes,
-      customers.routes, [customerImport.route], browser.routes,
+      session.signInRoutes, requests.routes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes,
+      locks.routes, slots.downloadRoutes, account.routes, change.viewerRoutes, support.routes, change.supportRoutes,
+      BounceRoutes(addresses: addresses, bounces: bounces).routes, customers.routes, [customerImport.route],
+      browser.routes,
       OAuthRoutes(signIn: byCode, sessions: sessions).routes, ApprovalRoutes(signIn: byCode).routes,
     ].flatMap(\.self)
   }
@@ -96,7 +100,10 @@ public final class AccountService: Service {
 
   public static var tables: [ServiceTable] {
     let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables
-    let email = [EmailQueue.table, EmailThrottle.table, AccountDetails.table, EmailChangeTable.table]
+    let email = [
+      EmailQueue.table, EmailThrottle.table, AccountDetails.table, EmailChangeTable.table, FormerAddresses.table,
+      EmailBounces.table,
+    ]
     let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
     let streaming = StreamLeases.tables + [Downloads.table] + AccountWatchers.tables
     return available + email + signingIn + AccountStore.tables + SignOutList.tables + streaming
@@ -117,6 +124,12 @@ public final class AccountService: Service {
 
   public func finish(_ restore: Restore) async throws {
     let count = try await queue.removeAll()
+    let cancelled = try await personalData.emailChanges.settleAfterRestore().map { "\($0)" }
+    if !cancelled.isEmpty {
+      restore.notes.append(
+        "Support's pending changes of email address were cancelled. Repeat those that are still wanted with"
+          + " `marquee account email`. The accounts: \(cancelled.joined(separator: ", ")).")
+    }
     guard count > 0 else { return }
     restore.notes.append("Queued emails that were dropped, since the old cluster has probably sent them: \(count).")
   }

@@ -33,6 +33,14 @@ struct EmailAddress: Hashable, Sendable {
     self.text = text.lowercased()
   }
 
+  /// The address without a `+tag`, and without the dots that Gmail ignores.
+  var mailbox: String {
+    let name = text.prefix { $0 != "+" && $0 != "@" }
+    let domain = text.drop { $0 != "@" }
+    guard domain == "@gmail.com" || domain == "@googlemail.com" else { return "\(name)\(domain)" }
+    return "\(name.filter { $0 != "." })@gmail.com"
+  }
+
   /// Narrows full-width characters, and encodes the domain. An ASCII domain is taken as it is, even if IDNA forbids it.
   private static func ascii(_ typed: String) -> String? {
     let parts = NormalForm.nfkc(typed).unicodeScalars.split(separator: "@", omittingEmptySubsequences: false)

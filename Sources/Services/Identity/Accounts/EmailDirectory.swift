@@ -12,6 +12,10 @@ struct EmailKeys {
 
   func digest(of email: EmailAddress) -> [UInt8] { hmacSHA256(key: secret, Array(email.text.utf8)) }
 
+  func digest(ofMailbox email: EmailAddress) -> [UInt8] {
+    hmacSHA256(key: secret, Array("mailbox \(email.mailbox)".utf8))
+  }
+
   func digest(ofStripeCustomer id: String) -> [UInt8] { hmacSHA256(key: secret, Array("stripe \(id)".utf8)) }
 
   /// No email address has a space, so this key is no stored digest.

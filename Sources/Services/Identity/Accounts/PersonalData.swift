@@ -23,6 +23,7 @@ private struct AccountExport: APIObject {
   var details = AccountDetails()
   var pendingEmail: PendingEmail?
   var previousEmail: String?
+  var bounce: EmailBounce?
 
   mutating func list(_ field: inout APIFields) {
     field("email", &email)
@@ -39,6 +40,7 @@ private struct AccountExport: APIObject {
     details.list(&field)
     field("pending_email", &pendingEmail)
     field("previous_email", &previousEmail)
+    field("email_bounce", &bounce)
   }
 }
 
@@ -49,6 +51,7 @@ struct PersonalData {
   let addresses: EmailDirectory
   let profiles: Profiles
   let emailChanges: EmailChanges
+  let erasureEmails: ErasureEmails?
   let clock: any Clock
   let services: () -> [any Service]
 
@@ -65,17 +68,27 @@ struct PersonalData {
     // A locked profile's data is exported only to a device that has unlocked it.
     let locked = profiles.filter { $0.isLocked && !($0.lockID == account.lockID) }.map(\.id)
     person.profileIDs.removeAll(where: locked.contains)
+    let streams = record.streams.filter { $0.profileID.map(person.profileIDs.contains) ?? locked.isEmpty }
+    let downloads = record.downloads.filter { !locked.contains($0.profileID) }
     let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
     let export = AccountExport(
       email: try user?.email, subscription: try user?.subscription, country: try user?.country,
       createdMilliseconds: try user?.createdAtMilliseconds, isConfirmed: record.isConfirmed, userID: userID,
       profiles: profiles, lockedProfiles: locked, sessions: record.signIns.map { $0.shown(to: account) },
-      streams: record.streams, downloads: record.downloads, details: try await details(of: userID),
+      streams: streams, downloads: downloads, details: try await details(of: userID),
       pendingEmail: try await emailChanges.pending(of: userID)?.shown,
-      previousEmail: try await emailChanges.table.read(userID).flatMap { $0.isApplied ? $0.old.text : nil })
+      previousEmail: try await emailChanges.table.read(userID).flatMap { $0.isApplied ? $0.old.text : nil },
+      bounce: try await emailChanges.bounces.bounce(of: userID))
     var members: [JSON.Member] = []
     for service in services() { members += try await service.data(about: person, before: milliseconds) }
     return export.json.adding(members)
+  }
+
+  /// A failure to write the confirmation does not hold up the erasure.
+  func eraseAndConfirm(_ userID: UUID) async throws {
+    let emails = try? await erasureEmails?.prepare(for: userID)
+    try await erase(userID)
+    await erasureEmails?.add(emails ?? [])
   }
 
   /// Deletes an account and its personal data, and frees its email address. The password goes last, so that the
@@ -101,6 +114,7 @@ struct PersonalData {
     // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
     let ofAccount = ProfileTable.deleteAll(of: userID) + [UserTable.delete(userID)]
     _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))
+    try await emailChanges.bounces.clear(userID)
     if let address = Hex.decode(address), !address.isEmpty {
       try await addresses.release(address, of: userID)
     }

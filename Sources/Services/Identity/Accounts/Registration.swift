@@ -53,7 +53,7 @@ struct Registration {
     }
     try await complete(userID, request.email, country: request.country, name: request.name)
     // A failure to queue the email does not fail the sign-up.
-    if let outbox, (try? await throttle.admits(.address, to: digest)) == true {
+    if let outbox, (try? await throttle.admits(.address, to: request.email, digest: digest)) == true {
       try? await outbox.send(.address, to: userID)
     }
     return device

@@ -17,6 +17,7 @@ public struct CustomerAccount: APIObject {
   public var downloads: [Download] = []
   public var details = AccountDetails()
   public var pendingEmail: PendingEmail?
+  public var bounce: EmailBounce?
 
   public mutating func list(_ field: inout APIFields) {
     field("user_id", &userID)
@@ -27,6 +28,7 @@ public struct CustomerAccount: APIObject {
     field("downloads", &downloads)
     details.list(&field)
     field("pending_email", &pendingEmail)
+    field("email_bounce", &bounce)
   }
 }
 
@@ -86,7 +88,7 @@ struct SupportRoutes {
         summary: "Permanently deletes an account and all its personal data.",
         answers: [(204, "The account was deleted."), Self.absent, noQuorum]
       ) { request in
-        try await personalData.erase(addresses.customerID(request))
+        try await personalData.eraseAndConfirm(addresses.customerID(request))
         return WebResponse(204)
       },
     ]
@@ -98,6 +100,7 @@ struct SupportRoutes {
       userID: userID, plan: try user?.subscription ?? "", country: try user?.country ?? "",
       sessions: try await sessions.all(of: userID), streams: try await streams.playing(userID),
       downloads: try await downloads.kept(userID), details: try await personalData.details(of: userID),
-      pendingEmail: try await personalData.emailChanges.pending(of: userID)?.shown)
+      pendingEmail: try await personalData.emailChanges.pending(of: userID)?.shown,
+      bounce: try await personalData.emailChanges.bounces.bounce(of: userID))
   }
 }

@@ -59,7 +59,10 @@ final class AccountBed {
   var isCutOff = false
 
   /// - Parameter routes: of other services.
-  init(with routes: [Route] = [], level: FeatureLevel = .newest, allowsOutageStarts: Bool = false) throws {
+  init(
+    with routes: [Route] = [], level: FeatureLevel = .newest, allowsOutageStarts: Bool = false,
+    seller: (any PlanSeller)? = nil
+  ) throws {
     let loop = TestLoop()
     clock = loop.clock
     bed = TestBed(keyspace: nil, clock: loop.clock)
@@ -96,7 +99,7 @@ final class AccountBed {
       bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
       brand: brand, post: post, isEmailPaused: { [letterbox] in letterbox.isPaused },
-      seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
+      seller: seller, logger: .silent, services: { others.all }, areUsersMigrating: { false },
       featureLevel: { level })
     var isCutOff = { false }
     var options = DispatcherOptions()
@@ -480,6 +483,22 @@ final class AccountBed {
     #expect(bed.bed.rows("SELECT password, kind FROM marquee_strong.accounts").allSatisfy { $0.hasPrefix("null|null") })
     // The address is free again.
     #expect(try bed.signUp().status == 201)
+  }
+
+  @Test func anExportNamesNoTitleOfALockedProfile() throws {
+    let device = try bed.signUp()
+    let user = try #require(device.json?["user_id"]?.string)
+    let profile = Registration.firstProfileID(of: try #require(UUID(user)))
+    for kind in ["stream", "download"] {
+      let insert = "INSERT INTO marquee_strong.accounts (user_id, kind, id, video_id, profile_id, held_until)"
+      #expect(bed.bed.error("\(insert) VALUES (\(user), '\(kind)', now(), 'private-\(kind)', \(profile), 0)") == "")
+    }
+    let open = try bed.ask(.get, "/api/v1/account/data", as: device).text
+    #expect(open.contains("private-stream") && open.contains("private-download"))
+    let pin = #"{"pin":"4711","password":"analytical engine"}"#
+    #expect(try bed.ask(.put, "/api/v1/profiles/\(profile)/pin", as: device, json: pin).status == 204)
+    let locked = try bed.ask(.get, "/api/v1/account/data", as: bed.signIn())
+    #expect(locked.status == 200 && !locked.text.contains("private-"))
   }
 
   @Test func profiles() throws {

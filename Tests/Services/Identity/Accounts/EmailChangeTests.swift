@@ -122,4 +122,43 @@ import World
       #expect(bed.bed.rows("SELECT user_id FROM \(table)").isEmpty)
     }
   }
+
+  @Test(arguments: [false, true]) func everyFormerAddressIsTold(isErased: Bool) throws {
+    for email in ["b@example.org", "c@example.org"] {
+      #expect(try request(email) == 202 && answer("confirmation", bed.letterbox.code) == 204)
+    }
+    try request("d@example.org")
+    if isErased { try bed.staff(.delete, "/accounts/c@example.org") }
+    bed.letterbox.failure = MailFailure("451 try later")
+    try bed.deliver(after: .seconds(1))
+    bed.letterbox.failure = nil
+    try bed.deliver(after: .seconds(20))
+    let told = bed.letterbox.letters.filter { $0.subject.contains("has changed") }.map(\.recipient)
+    #expect(Set(told) == ["ada@example.org", "b@example.org"])
+    #expect(bed.bed.rows("SELECT user_id FROM marquee.former_addresses").isEmpty)
+  }
+
+  @Test func aCancelledChangeCanBeRequestedAgain() throws {
+    for status in [202, 202, 202, 429] {
+      #expect(try request("other@example.org") == status && bed.ask(.delete, Self.path, as: ada).status == 204)
+    }
+    #expect(try request() == 202 && bed.ask(.delete, Self.path, as: ada).status == 204)
+    #expect(try request() == 202 && answer("confirmation", bed.letterbox.code) == 204)
+  }
+
+  @Test func aNewAddressHasNoBounce() throws {
+    try bed.staff(.put, "/accounts/ada@example.org/bounce")
+    #expect(try request() == 202 && answer("confirmation", bed.letterbox.code) == 204)
+    bed.letterbox.failure = MailFailure("550 5.1.1", isPermanent: true)
+    try bed.deliver(after: .seconds(1))
+    #expect(bed.letterbox.refused == 1 && bed.bed.rows("SELECT user_id FROM marquee_strong.email_bounces").isEmpty)
+  }
+
+  @Test func aRestoreCancelsSupportsChangeAndSaysSo() throws {
+    _ = try requestAsSupport()
+    let restore = Restore(seconds: 0)
+    try bed.site.loop.run { try await bed.service.finish(restore) }
+    #expect(restore.notes.first?.contains(ada.json?["user_id"]?.string ?? "?") == true)
+    #expect(try bed.staff(.get, "/accounts/ada@example.org").json?["pending_email"] == nil)
+  }
 }

@@ -125,13 +125,20 @@ struct EmailChangeRoutes {
     if let last = try await changes.table.read(userID), last.state == .applying { _ = try await changes.apply(last) }
     let digest = try await addresses.digest(of: new)
     guard try await addresses.owner(of: digest) == nil else { throw Self.taken }
-    if passwordMark != nil, try await !throttle.admits(.confirmChange, to: digest) {
-      throw Problem(
-        429, "email-pause", "This address was sent a confirmation recently", "Use that email, or try again later.")
-    }
+    if passwordMark != nil { try await admitConfirmation(to: new, digest: digest, of: userID) }
     let change = try await changes.begin(userID, to: new, passwordMark: passwordMark)
     try await outbox.send(change.isBySupport ? .announceChange : .confirmChange, to: userID)
     return WebResponse(change.shown, status: 202)
+  }
+
+  /// The last email's link works only while its change is pending.
+  private func admitConfirmation(to new: EmailAddress, digest: [UInt8], of userID: UUID) async throws {
+    let hasLink = try await changes.pending(of: userID).map { $0.new == new && !$0.isBySupport } ?? false
+    let burst = hasLink ? 1 : EmailThrottle.repeatBurst
+    if try await throttle.admits(.confirmChange, to: new, digest: digest, burst: burst) { return }
+    guard hasLink else { throw AccountFailure.tooManyEmails }
+    throw Problem(
+      429, "email-pause", "This address was sent a confirmation recently", "Use that email, or try again later.")
   }
 
   private func cancel(_ userID: UUID) async throws -> WebResponse {

@@ -73,6 +73,23 @@ struct EmailChangeTable {
     return change.old == change.new ? nil : change
   }
 
+  /// The accounts whose change depends on a timer. It scans the table.
+  func unfinished(_ session: AvailableSession, spawner: Spawner) async throws -> [UUID] {
+    var userIDs: [UUID] = []
+    let select = "SELECT user_id, state, password_mark FROM marquee_strong.email_changes"
+    try await ifTableExists {
+      try await session.scan(select, pageRows: 500, spawner: spawner) { rows in
+        for row in rows {
+          let state: EmailChange.State? = try row.optional("state")
+          let mark: String? = try row.optional("password_mark")
+          if state == .applying || (state == .pending && mark == nil) { userIDs.append(try row.required("user_id")) }
+        }
+        return true
+      }
+    }
+    return userIDs
+  }
+
   /// Replaces the last change.
   /// - Returns: false if that is being applied.
   func insert(_ change: EmailChange) async throws -> Bool {

@@ -17,6 +17,8 @@ struct EmailChanges {
   let table: EmailChangeTable
   let store: AccountStore
   let queue: EmailQueue
+  let former: FormerAddresses
+  let bounces: EmailBounces
 
   private var addresses: EmailDirectory { table.addresses }
   private var now: Int64 { queue.world.clock.wallMilliseconds }
@@ -74,6 +76,7 @@ struct EmailChanges {
       guard try await table.move(change, to: .applying) else { return false }
       change.state = .applying
     }
+    let notice: EmailKind = try await former.add(change) ? .formerAddresses : .changed
     guard try await switchAddress(change) else {
       try await table.move(change, to: .cancelled)
       return false
@@ -82,7 +85,8 @@ struct EmailChanges {
       guard record.password != nil, record.isConfirmed == change.isBySupport else { return ((), []) }
       return ((), [change.isBySupport ? AccountStore.forgetConfirmation(of: userID) : AccountStore.confirm(userID)])
     }
-    try await queue.add(.changed, for: userID)
+    try await bounces.clear(userID)
+    try await queue.add(notice, for: userID)
     if change.isBySupport {
       try await queue.add(store.read(userID).awaitsFirstPassword ? .invitation : .address, for: userID)
     }
@@ -106,10 +110,26 @@ struct EmailChanges {
     return current == change.new
   }
 
+  /// A restore has dropped the timers, and may have undone a refusal. So support's pending changes are cancelled.
+  /// - Returns: their accounts.
+  func settleAfterRestore() async throws -> [UUID] {
+    var cancelled: [UUID] = []
+    for userID in try await table.unfinished(queue.available, spawner: queue.world.spawner) {
+      guard let change = try await table.read(userID) else { continue }
+      if change.state == .applying {
+        try await queue.add(.changeTimer, for: userID)
+      } else if try await cancel(change) {
+        cancelled.append(userID)
+      }
+    }
+    return cancelled
+  }
+
   /// For an erasure: frees whichever email address the erasure itself does not.
   func forget(_ userID: UUID, keeping digest: [UInt8]?) async throws {
+    try await former.erase(userID)
     guard let change = try await table.read(userID) else { return }
-    for other in [change.old, change.new].map(try await addresses.keys().digest) where other != digest {
+    for other in [change.old, change.new].map(try await addresses.keys().digest(of:)) where other != digest {
       try await addresses.release(other, of: userID)
     }
     try await table.delete(userID)

@@ -22,6 +22,7 @@ final class EmailOutbox {
   /// An email in an inactive partition is dropped at this age.
   private static let maxAgeMilliseconds: Int64 = 5 * 86_400_000
 
+  let erasures: ErasureEmails
   private let queue: EmailQueue
   private let delivery: EmailDelivery
   private let isPaused: () async throws -> Bool
@@ -36,7 +37,8 @@ final class EmailOutbox {
   private var outcomes: EmailOutcomes { delivery.post.outcomes }
 
   /// - Parameter isPaused: whether emails wait for an operator, as they do after a restore from a backup.
-  init(delivery: EmailDelivery, isPaused: @escaping () async throws -> Bool) {
+  init(delivery: EmailDelivery, throttle: EmailThrottle, isPaused: @escaping () async throws -> Bool) {
+    erasures = ErasureEmails(delivery: delivery, throttle: throttle)
     queue = delivery.queue
     self.delivery = delivery
     self.isPaused = isPaused
@@ -70,6 +72,7 @@ final class EmailOutbox {
     let recentID = TimeUUIDs.first(atMilliseconds: recent)
     cursors = cursors.mapValues { (TimeUUIDs.milliseconds(of: $0) ?? 0) < recent ? $0 : recentID }
     while !Task.isCancelled {
+      await erasures.sendDue(round)
       let emails = await next(round)
       outcomes.lateSeconds = emails.first.map { Int((clock.wallMilliseconds - $0.dueMilliseconds) / 1000) } ?? 0
       guard !emails.isEmpty, try await !isPaused() else { return }

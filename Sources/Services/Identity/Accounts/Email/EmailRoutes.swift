@@ -1,15 +1,8 @@
-// Resetting a password and confirming an email address.
+// Resetting a password and confirming an email address, with the code from an email.
 
 import AccountRecords
 import Base
 import Web
-
-private struct ResetEmailRequest: APIObject {
-  static var blank: Self { Self() }
-  var email = EmailAddress.blank
-
-  mutating func list(_ field: inout APIFields) { field("email", &email) }
-}
 
 private struct PasswordReset: APIObject {
   static var blank: Self { Self() }
@@ -33,33 +26,20 @@ struct EmailedCode: APIObject {
 
 struct EmailRoutes {
   let store: AccountStore
-  let addresses: EmailDirectory
   let passwords: Passwords
   let codes: EmailCodes
-  let throttle: EmailThrottle
-  let outbox: EmailOutbox?
+  let bounces: EmailBounces
+
+  private func confirm(_ userID: UUID) async throws {
+    try await store.change(userID) { record in
+      guard record.password != nil else { throw AccountFailure.badCode }
+      return ((), record.isConfirmed ? [] : [AccountStore.confirm(userID)])
+    }
+    try await bounces.clear(userID)
+  }
 
   var routes: [Route] {
     [
-      Route(
-        .post, "/api/v1/password/letters", access: .open, operation: "forgotPassword",
-        summary: "Sends a password reset email.",
-        body: .request(ResetEmailRequest.self),
-        answers: [
-          (204, "An email is sent if the address has an account."), (400, "The request is malformed."),
-          (404, "Email is not configured."), noQuorum,
-        ]
-      ) { request in
-        let email = try ResetEmailRequest(request: request.json).email
-        guard let outbox else { throw AccountFailure.noMailServer }
-        let digest = try await addresses.digest(of: email)
-        // An unknown email address takes as long. All of them share one row.
-        let userID = try await addresses.owner(of: digest)
-        if try await throttle.admits(.password, to: userID == nil ? [0] : digest) {
-          try await outbox.send(.password, to: userID ?? .blank)
-        }
-        return WebResponse(204)
-      },
       Route(
         .put, "/api/v1/password/forgotten", access: .open, operation: "resetPassword",
         summary: "Sets a new password with the code from a reset email and signs all devices out.",
@@ -79,6 +59,8 @@ struct EmailRoutes {
           throw AccountFailure.badCode
         }
         try await passwords.set(password, in: stored, of: userID, keeping: nil, from: request.place)
+        // The code is used up, so a failure here must not fail the reset.
+        try? await confirm(userID)
         return WebResponse(204)
       },
       Route(
@@ -93,10 +75,7 @@ struct EmailRoutes {
         let (userID, mark) = try codes.read(EmailedCode(request: request.json).code, .address)
         let state = try await codes.state(of: userID)
         guard state.lastChangeID == nil || state.mark(.address) == mark else { throw AccountFailure.badCode }
-        try await store.change(userID) { record in
-          guard record.password != nil else { throw AccountFailure.badCode }
-          return ((), record.isConfirmed ? [] : [AccountStore.confirm(userID)])
-        }
+        try await confirm(userID)
         return WebResponse(204)
       },
     ]
