@@ -57,6 +57,8 @@ CASES = {
     "JobFailing": {"marquee_background_job_failures_total": (SETTLED, RISING)},
     "BillingPaused": {"marquee_billing_paused": (ZERO, ONE)},
     "BillingLate": {"marquee_billing_late_seconds": ((60, 0), NOW)},
+    "BillingDifferences": {"marquee_billing_differences": (ZERO, ONE)},
+    "BillingNotCompared": {"marquee_billing_comparison_age_seconds": ((300, 0), (4000, 60))},
     "PaymentProviderFailing": {"marquee_billing_provider_failures_total": (SETTLED, RISING)},
     "PaymentsDeclined": {
         'marquee_billing_payments_total,outcome="failed"': (RISING, (0, 3)),

@@ -84,7 +84,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Calls to the payment provider keep failing, so customers watch without paying."
-          runbook: billing.md#when-a-payment-fails
+          runbook: stripe.md#when-a-payment-fails
       - alert: MarqueeBackupTestFailed
         expr: marquee_backup_test_failed == 1
         labels: {severity: page}
@@ -201,6 +201,20 @@ groups:
         annotations:
           summary: "Renewals or billing events are overdue on {{ $labels.instance }}."
           runbook: billing.md#send-events-to-other-systems
+      - alert: MarqueeBillingDifferences
+        expr: marquee_billing_differences > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A payment needs a person's decision."
+          runbook: stripe.md#differences
+      - alert: MarqueeBillingNotCompared
+        expr: marquee_billing_comparison_age_seconds > 3600
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The ledger has not been compared with Stripe for an hour."
+          runbook: stripe.md#changes-made-at-stripe
       - alert: MarqueePaymentsDeclined
         expr: >-
           sum by (job) (increase(marquee_billing_payments_total{outcome="failed"}[6h])) > 10
@@ -208,7 +222,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "More payments have failed than succeeded in the last six hours."
-          runbook: billing.md#when-a-payment-fails
+          runbook: stripe.md#when-a-payment-fails
       - alert: MarqueeCertificateExpiring
         expr: marquee_certificate_expiry_seconds < 21 * 86400
         labels: {severity: ticket}
