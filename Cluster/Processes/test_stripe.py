@@ -14,6 +14,7 @@ import pytest
 from billing import Customer, audit_at_rest
 from cluster import ROOT, address, cqlsh, expect, load_schemas, request, wait_until
 from peer_software import PEERS
+from stateful_stripe import make_renewal_due
 from test_accounts import PASSWORD, ask, sign_up
 from test_billing import EMAIL, secret_file, serving
 
@@ -22,6 +23,8 @@ SECRET = "whsec_the_endpoints_own_secret"
 CALLS = {
     "POST customers", "DELETE customers/ID", "POST checkout/sessions", "GET checkout/sessions/ID", "POST payment_intents", "GET payment_intents",
     "GET payment_intents/ID", "POST payment_intents/ID/confirm", "POST payment_intents/ID/cancel", "GET refunds", "POST refunds", "GET disputes/ID",
+    "GET customers/ID", "POST customers/ID", "GET customers/ID/payment_methods", "GET payment_methods/ID", "POST subscriptions/ID", "GET events",
+    "GET disputes",
 }
 
 
@@ -30,12 +33,14 @@ class Relay:
         self.calls, self.refused, self.intents = set(), [], {}
         # What the next payment comes to; None: it is created, and the answer is lost.
         self.status = "succeeded"
+        # By call, what is laid over the mock's answer.
+        self.overlays = {"GET customers/ID": {"subscriptions": {"data": []}}, "GET refunds": {"data": []}}
 
     def __call__(self, call, body):
         headers = {name: value for name, value in call.headers.items() if name not in ("Host", "Content-Length")}
         status, _, text = request(call.command, MOCK + call.path, body or None, headers=headers)
         path = call.path.split("?")[0].removeprefix("/v1/")
-        name = f"{call.command} {re.sub('/[a-z]+_[^/]+', '/ID', path)}"
+        name = f"{call.command} {re.sub('/(?!payment_)[a-z]+_[^/]+', '/ID', path)}"
         self.calls.add(name)
         if status != 200:
             self.refused.append((name, text))
@@ -54,6 +59,7 @@ class Relay:
         else:
             answer |= {"GET checkout/sessions/ID": {"status": "complete"}, "GET payment_intents": {"data": list(self.intents.values())},
                        "GET disputes/ID": {"status": "needs_response", "payment_intent": [None, *self.intents.values()][-1]}}.get(name, {})
+            answer |= self.overlays.get(name, {})
         return 200, json.dumps(answer).encode()
 
 
@@ -72,10 +78,11 @@ def test_stripe_takes_each_call(directory):
     mock = subprocess.Popen([PEERS / "stripe-mock" / "stripe-mock", "-http-addr", MOCK.removeprefix("http://")], stdout=subprocess.DEVNULL)
     files = f"key_file: {secret_file(directory, 'key', 'sk_test_0123456789')}, webhook_secret_file: {secret_file(directory, 'hook', SECRET)}"
     try:
-        with serving(relay) as url, harness.running_cluster(directory, 1, f"billing: {{provider: stripe, url: '{url}', {files}}}\n") as cluster:
+        with serving(relay) as url, harness.running_cluster(directory, 1, f"billing: {{provider: stripe, payment_methods: [card, link, sepa_debit], url: '{url}', {files}}}\n") as cluster:
             load_schemas()
             wait_until(lambda: socket.socket().connect_ex(("127.0.0.1", 12111)) == 0, 30, "the mock listens")
             drive(cluster, relay)
+            move_in(cluster, relay)
             expect("no discrepancies" in audit_at_rest(cluster), "something is astray")
     finally:
         mock.terminate()
@@ -113,5 +120,32 @@ def drive(cluster, relay):
     change("payment", 3, r'"began_ms":\d+', '"began_ms":1')
     expect(customer.do("POST", "/refresh")["payment"]["state"] == "succeeded" and len(relay.intents) == 3, "it is not found")
     expect([webhook("charge.dispute.created", {"id": "dp_1"}) for _ in range(2)] == ["applied", "repeated"], "a dispute is not booked once")
+    relay.overlays["GET customers/ID"]["metadata"] = {"account": device["user_id"]}
+    expect(webhook("payment_method.automatically_updated", {"id": "pm_1", "customer": "cus_1"}) == "repeated", "another card counts")
+    expect(webhook("radar.early_fraud_warning.created", {"payment_intent": intent["id"]}) == "applied", "a warning is ignored")
+    found = {one["kind"]: one["id"] for one in json.loads(cluster.marquee("billing", "differences", "--json", *operator))["differences"]}
+    expect(json.loads(cluster.marquee("billing", "resolve", found["fraud_warning"], "--json", *operator))["account"] == device["user_id"], found)
+    intent["latest_charge"] = {"disputed": True, "amount_refunded": 150}
+    customer.do("PUT", "/subscription/pause", {"months": 1})
     expect(ask(1, "POST", "/account/erasure", {"password": PASSWORD}, customer.token)[0] == 204, "she cannot leave")
     wait_until(lambda: "DELETE customers/ID" in relay.calls, 30, "Stripe forgets her")
+
+
+def move_in(cluster, relay):
+    """Takes over a subscription for each of the other payment methods, and renews it."""
+    operator = ["--node", address(1), "--secret-file", cluster.directory / "token-secret"]
+    price = {"unit_amount": 399, "currency": "eur", "recurring": {"interval": "month"}}
+    old = {"id": "sub_1", "status": "active", "current_period_end": int(time.time()), "items": {"data": [{"price": price}]}}
+    relay.status, file = "succeeded", cluster.directory / "customers.csv"
+    for kind in ("link", "sepa_debit"):
+        relay.overlays["GET customers/ID"] = {"subscriptions": {"data": [old]}, "invoice_settings": None}
+        relay.overlays["GET customers/ID/payment_methods"] = {"data": [{"id": "pm_2", "type": kind, kind: {"last4": "3000"}}]}
+        file.write_text(f"email,country,plan,stripe_customer\n{kind}@example.org,DE,basic,cus_{kind}\n")
+        cluster.marquee("customers", "import", file, "--stop-stripe", *operator)
+        relay.overlays["GET customers/ID"]["subscriptions"] = {"data": []}
+        user_id = cluster.marquee("account", "show", f"{kind}@example.org", *operator).split()[0]
+        make_renewal_due(user_id)
+        webhook("checkout.session.expired", {"metadata": {"account": user_id}})
+        paid = relay.intents[f"{user_id}/1"]
+        expect(paid["amount"] == 399 and paid["status"] == "succeeded" and kind in paid["payment_method_types"], paid)
+    expect("were compared up to" in cluster.marquee("billing", "audit", *operator), "the audit does not ask Stripe")
