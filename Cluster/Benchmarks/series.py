@@ -46,10 +46,12 @@ def cost(meter: Callable[[], float], message: bytes, proof: bytes) -> float:
     start = meter()
     time.sleep(REQUESTS / RATE)
     before = meter()
+    began = time.monotonic()
     requests = [(1 + number % 3, message) for number in range(REQUESTS)]
     load = Load(requests, RATE, answered=lambda _, body: expect(proof in body, f"an answer lacks {proof!r}"))
     expect(not load.failed, f"{load.failed[:1]}")
-    return (meter() - before - (before - start)) / REQUESTS
+    idle = (before - start) * (time.monotonic() - began) / (REQUESTS / RATE)
+    return (meter() - before - idle) / REQUESTS
 
 
 def measure(directory: Path) -> list[Bar]:
@@ -69,6 +71,8 @@ def measure(directory: Path) -> list[Bar]:
     try:
         cluster.up()
         viewer = fill(cluster)
+        # The background work that follows the import would be taken for idle cost.
+        time.sleep(60)
         counts = [manifest_reads(10), manifest_reads(1000)]
         seconds = [page_cpu(100), page_cpu(1000)]
         print(f"reads of a manifest: {counts}; CPU-us of a page: {[round(one * 1e6) for one in seconds]}")
