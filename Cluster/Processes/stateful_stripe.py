@@ -24,6 +24,9 @@ class Stripe:
         # The `billing` section for a cluster that uses this Stripe.
         self.configuration = ""
         self._objects: dict[str, Object] = {}
+        self.request_count = 0
+        # By kind, and by kind and customer; the oldest first.
+        self._lists: dict[tuple[str, str], list[Object]] = {}
         self._answers: dict[str, bytes] = {}
         self._lock = threading.Lock()
 
@@ -43,6 +46,7 @@ class Stripe:
         fields = dict(urllib.parse.parse_qsl(url.query or body.decode()))
         key = call.headers.get("Idempotency-Key")
         with self._lock:
+            self.request_count += 1
             if key in self._answers:
                 return 200, self._answers[key]
             found = self._perform(call.command, url.path.removeprefix("/v1/").replace("checkout/", ""), fields)
@@ -53,8 +57,8 @@ class Stripe:
                 self._answers[key] = text
             return 200, text
 
-    def _all(self, kind: str) -> list[Object]:
-        return [one for one in self._objects.values() if one["id"].startswith(kind)]
+    def _all(self, kind: str, customer: str = "") -> list[Object]:
+        return self._lists.setdefault((kind, customer), [])
 
     def _perform(self, method: str, path: str, fields: dict[str, str]) -> Object | None:
         kind, *rest = path.split("/")
@@ -71,8 +75,9 @@ class Stripe:
         number = len(self._objects)
         made: Object = {"id": f"{kind}_{number}", "created": int(time.time())}
         made |= {name: fields[name] for name in ("customer", "currency", "payment_intent") if name in fields}
+        made["metadata"] = {name[9:-1]: value for name, value in fields.items() if name.startswith("metadata[")}
         if "amount" in fields:
-            made |= {"amount": int(fields["amount"]), "metadata": {"reference": fields["metadata[reference]"]}}
+            made["amount"] = int(fields["amount"])
         if kind == "sessions":
             setup = {"payment_method": {"id": f"pm_{number}", "card": CARD}}
             made |= {"status": "complete", "url": "https://checkout.example", "setup_intent": setup}
@@ -82,13 +87,19 @@ class Stripe:
         elif kind == "refunds":
             made |= {"status": "succeeded", "currency": self._objects[fields["payment_intent"]]["currency"]}
         self._objects[made["id"]] = made
+        for customer in {"", fields.get("customer", "")}:
+            self._all(kind, customer).append(made)
         return made
 
     def _list(self, kind: str, fields: dict[str, str]) -> Object:
-        found = [one for one in reversed(self._all(kind)) if one["created"] >= int(fields.get("created[gte]", 0))]
-        for name in fields.keys() & {"customer", "payment_intent"}:
-            found = [one for one in found if one[name] == fields[name]]
-        return {"data": found, "has_more": False}
+        since = int(fields.get("created[gte]", 0))
+        found = [one for one in reversed(self._all(kind, fields.get("customer", ""))) if one["created"] >= since]
+        if "payment_intent" in fields:
+            found = [one for one in found if one["payment_intent"] == fields["payment_intent"]]
+        if "starting_after" in fields:
+            found = found[[one["id"] for one in found].index(fields["starting_after"]) + 1 :]
+        limit = int(fields["limit"])
+        return {"data": found[:limit], "has_more": len(found) > limit}
 
 
 @contextmanager
