@@ -15,12 +15,27 @@ function ownName(tag) {
   return name.charAt(0).toLocaleUpperCase(tag) + name.slice(1)
 }
 
-/** The same choice as in Branding/Languages.swift. */
-function best(wishes) {
-  const primary = tag => tag.split(/[-_]/)[0]
-  const met = wish => TAGS.find(tag => tag.toLowerCase() === wish) ?? TAGS.find(tag => primary(tag) === primary(wish))
-  return wishes.map(wish => wish && met(wish.toLowerCase())).find(Boolean) ?? "en"
+const USUAL_SCRIPTS = new Map(Object.entries({
+  az: "latn", bs: "latn", pa: "guru", "pa-pk": "arab", sr: "cyrl", "sr-me": "latn", uz: "latn",
+  zh: "hans", "zh-hk": "hant", "zh-mo": "hant", "zh-tw": "hant",
+}))
+
+function parsed(tag) {
+  const parts = tag.toLowerCase().split(/[-_]/)
+  const hasScript = /^[a-z]{4}$/.test(parts[1] ?? "")
+  const usual = USUAL_SCRIPTS.get(parts.slice(0, 2).join("-")) ?? USUAL_SCRIPTS.get(parts[0])
+  return {tag, parts, script: hasScript ? parts[1] : usual, details: parts.slice(hasScript ? 2 : 1)}
 }
+
+/** The same choice as in Web/LanguageTag.swift. */
+function closest(wish) {
+  const distance = other => 1000 * (other.parts.join() !== wish.parts.join()) + 100 * (other.script !== wish.script)
+    + 10 * wish.details.filter(part => !other.details.includes(part)).length + other.details.length
+  const candidates = TAGS.map(parsed).filter(other => other.parts[0] === wish.parts[0])
+  return candidates.sort((a, b) => distance(a) - distance(b))[0]?.tag
+}
+
+const best = wishes => wishes.map(wish => wish && closest(parsed(wish))).find(Boolean) ?? "en"
 
 const current = () => brand.languages.find(({tag}) => tag === language)
 
