@@ -31,6 +31,8 @@ const WORDS = [
   ["email", () => t("There’s already an account with this email."), signIn],
   ["email-taken", () => t("There’s already an account with this email.")],
   ["email-pause", () => t("We’ve just sent a link to this address. Use that one, or try again later.")],
+  ["email-limit", () => t("We’ve sent this address a lot of emails. Please try again later.")],
+  ["unconfirmed", () => t("Confirm your email address first, with the link that we sent you.")],
   ["email-changing", () => t("Your email address is already being changed."), account],
   ["code", () => t("This link has run out or was used already."), () => ({label: t("Send a new link"), href: "/forgotten"})],
   ["no-post", () => t("We can’t send emails here. Ask whoever runs {service} for help.")],
@@ -60,6 +62,12 @@ const WORDS = [
   ["payment-pending", () => t("Another payment is still on its way."), membership],
   ["past-due", () => t("Your last payment is still open."), membership],
   ["not-subscribed price-changed", () => t("Something about your membership has just changed. Please look again."), membership],
+  ["trial-used", () =>
+    t("This card has already had a free trial. Nothing was ordered. You can subscribe without one.")],
+  ["billed-elsewhere", () => t("You still pay for an earlier subscription. Nothing was charged. Please contact us.")],
+  ["no-region", () => t("The tax depends on your state or province."), membership],
+  ["country-conflict", () => t("You seem to live in another country. Correct it, then add your card again."), account],
+  ["withdrawal", () => t("You can no longer withdraw here. You can still cancel, or contact us."), membership],
   ["orders", () => t("That’s too many tries for one day. Please try again tomorrow.")],
   ["no-code", () => t("That code doesn’t work here, or has run out. Promo codes are entered with a plan, gifts under Payment.")],
   ["code-used", () => t("That code was already used.")],
@@ -87,6 +95,7 @@ function ofField(pointer) {
   if (pointer === "/email") return t("Enter an email address, like name@example.com.")
   if (pointer?.endsWith("password")) return t("Choose a password of at least 8 characters that isn’t your email.")
   if (pointer === "/name") return t("Choose a shorter name.")
+  if (pointer === "/address" || pointer === "/tax_id") return t("That’s too long. Please shorten it.")
   if (pointer === "/pin") return t("A PIN has four to eight digits.")
   if (pointer === "/q") return t("Try a shorter search.")
 }
