@@ -10,6 +10,7 @@ import {session, signOut, watchAs} from "../frame/session.js"
 import {LANGUAGES, date, language, nameOf, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
 import {cancelEmailChange, changeEmail} from "./email-change.js"
+import {bounceBanner} from "./email-confirmation.js"
 
 export const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
 export const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
@@ -25,7 +26,7 @@ export async function account() {
   const closed = forGrownUps(t("Account"))
   if (closed) return closed
   const [own, {sessions}, {streams}] = await Promise.all(["/account", "/sessions", "/streams"].map(address => ask("GET", address)))
-  return h(".page.narrow", h("h1", t("Account")), membership(own),
+  return h(".page.narrow", h("h1", t("Account")), own.email_bounce && bounceBanner(), membership(own),
     part(t("Playing now"), streams.length ? h("ul.lines", await Promise.all(streams.map(one => stream(one, reload)))) : h("p.hint", t("Nothing is playing."))),
     devices(sessions), preferences(own), privacy(own.has_billing))
 }
@@ -135,6 +136,11 @@ async function download() {
       const older = (await ask("GET", `/account/data?before_ms=${own.continues_before_ms}`)).viewing_history.find(one => one.profile_id === own.profile_id)
       Object.assign(own, {watched: [...own.watched, ...older.watched], continues_before_ms: older.continues_before_ms})
     }
+  }
+  while (data.playback_decisions_continue_before_ms) {
+    const older = await ask("GET", `/account/data?before_ms=${data.playback_decisions_continue_before_ms}`)
+    data.playback_decisions = data.playback_decisions.concat(older.playback_decisions)
+    data.playback_decisions_continue_before_ms = older.playback_decisions_continue_before_ms
   }
   const href = URL.createObjectURL(new Blob([JSON.stringify(data, null, 2)], {type: "application/json"}))
   h("a", {href, download: `${brand.fileName}-data.json`}).click()
