@@ -2,23 +2,20 @@
 // whatever is under way stands in that, and nothing is charged by an address alone.
 import {ask, query as queryOf} from "../frame/api.js"
 import {h, icon, pause, said} from "../frame/dom.js"
-import {field, form, formDialog, select} from "../frame/forms.js"
+import {field, formDialog, select} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {explain, orSay, state} from "../frame/problems.js"
 import {go, reload} from "../frame/router.js"
-import {date, language, nameOf, t} from "../frame/texts.js"
+import {language, nameOf, t} from "../frame/texts.js"
 import {button, forGrownUps, line, part, planName, planWords} from "./account.js"
+import {
+  address, awaitsDebit, day, done, follow, giveCard, isEndingGift, isLive, isPaying, methodLine, money, perInterval,
+} from "./billing.js"
+import {checkout} from "./checkout.js"
+import {detailsLine} from "./invoice-details.js"
+import {withdrawal} from "./withdrawal.js"
 
-const address = values => `/membership?${queryOf(values)}`
-const day = text => date(`${text}T12:00`)
-const isLive = own => ["trial", "active", "past_due"].includes(own.state)
-const isPaying = own => isLive(own) && own.interval !== "free"
 const nextOffer = own => own.offers.find(offer => offer.plan_id === (own.next_plan_id ?? own.plan_id))
-
-function money(amount, {currency, unit}) {
-  const digits = Math.log10(unit)
-  return (amount / unit).toLocaleString(language, {style: "currency", currency, minimumFractionDigits: digits, maximumFractionDigits: digits})
-}
 
 export async function membership({query, signal}) {
   const closed = forGrownUps(t("Membership"))
@@ -31,33 +28,23 @@ export async function membership({query, signal}) {
   if (!own) return go("/account", {replace: true})
   // A renewal under a mandate takes more than a day, during which the customer may want to cancel.
   const isWaiting = own.payment?.state === "pending" && (!own.payment.is_renewal || own.payment.action_url)
-  if (isWaiting) return page(t("Membership"), pending(own, signal))
+  if (isWaiting && !awaitsDebit(own)) return page(t("Membership"), pending(own, signal))
   // Back from the bank's page, or done waiting for it.
   const hasFailed = query.has("paid") && own.payment?.state === "failed"
   if (query.has("paid") && !hasFailed) return done(own, wish)
   if (wish.code) own = await ask("GET", `/billing?${queryOf({code: wish.code})}`)
   const failure = hasFailed && h("p.banner", {role: "alert"}, explain({kind: "declined"}).text)
   const offer = own.offers.find(one => one.plan_id === wish.plan)
-  if (offer && isLive(own) && offer.plan_id === own.plan_id) return go(wish.next ?? "/membership", {replace: true})
-  if (offer) return page(planName(offer), failure, checkout(own, offer, wish))
+  const isOrdered = offer && isLive(own) && offer.plan_id === own.plan_id && !isEndingGift(own)
+  if (isOrdered) return go(wish.next ?? "/membership", {replace: true})
+  if (offer) return page(planName(offer), failure, checkout(own, offer, wish, query.has("trial_used")))
   const {documents, next_cursor} = await ask("GET", "/billing/documents")
   return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.currency ? own.offers.length > 0 && plans(own, wish) : countries(own),
+    own.withdrawal_until && withdrawal(own.withdrawal_until),
     own.currency && payment(own, wish), documents.length > 0 && receipts(documents, next_cursor), isLive(own) && leaving(own))
 }
 
 const page = (heading, ...content) => h(".page.narrow", h("h1", heading), content)
-
-function done(own, {next}) {
-  if (isLive(own)) notice(t("Thank you. You’re all set."))
-  go(next ?? "/membership", {replace: true})
-}
-
-/** What a change has answered: the bank may want a word first. */
-function follow(own, wish) {
-  if (own.payment?.state !== "pending") return done(own, wish)
-  if (own.payment.action_url) location.assign(own.payment.action_url)
-  else go(address({...wish, paid: 1}), {replace: true})
-}
 
 function pending({payment: {action_url}}, signal) {
   if (action_url) {
@@ -68,17 +55,36 @@ function pending({payment: {action_url}}, signal) {
   return state("again", t("We’re waiting for your bank. You won’t be charged twice."))
 }
 
-async function giveCard(wish) { location.assign((await ask("POST", "/billing/card-setups", {return_path: address(wish)})).url) }
-
 const change = (path, body) => ask("PUT", `/billing/subscription${path}`, body).then(reload)
 
+const banner = (words, ...actions) => h(".banner", {role: "status"}, h("p", words), actions)
+
+function pastDue(own) {
+  const advice = {
+    retry: t("Your last payment didn’t go through. You can keep watching; we’ll try again on {0}.", day(own.next_day)),
+    confirm: t("Your bank wants you to confirm your last payment. Pay now to keep your plan."),
+    new_card: t("We can’t take your payment. Add another payment method to keep your plan."),
+  }[own.remedy] ?? t("Your last payment is still open.")
+  const primary = (label, act) => h("button.button.primary", {onclick: orSay(act)}, label)
+  if (!own.card || own.remedy === "new_card") return banner(advice, primary(t("Add a card"), () => giveCard({})))
+  const pay = async () => follow(await ask("POST", "/billing/payments", {return_path: address({paid: 1})}), {})
+  return banner(advice, button(t("Change payment method"), () => giveCard({})),
+    primary(t("Pay {0}", money(own.next_total - Math.min(own.credit, own.next_total), own)), pay))
+}
+
 function standing(own) {
+  if (!awaitsDebit(own)) return own.state === "past_due" ? pastDue(own) : nextStep(own)
+  const debit = banner(t("Your direct debit is on its way, which takes a few days. You can watch in the meantime."))
+  // After a withdrawal, the plan ends as soon as the debit is settled.
+  if (own.is_ending) return [debit, h("p.hint", t("Your membership will not renew."))]
+  return [debit, own.state !== "past_due" && nextStep(own)]
+}
+
+function nextStep(own) {
   const when = own.next_day && day(own.next_day)
-  const banner = (words, ...actions) => h(".banner", {role: "status"}, h("p", words), actions)
-  if (own.state === "past_due") {
-    const pay = async () => follow(await ask("POST", "/billing/payments", {return_path: address({paid: 1})}), {})
-    return banner(t("Your last payment didn’t go through. You can keep watching; we’ll try again on {0}.", when),
-      button(t("Change card"), () => giveCard({})), own.card && h("button.button.primary", {onclick: orSay(pay)}, t("Pay {0}", money(own.next_total - Math.min(own.credit, own.next_total), own))))
+  if (own.is_granted && own.is_ending) {
+    return banner(t("This plan is a gift from us. It ends on {0}, and you pay nothing.", when),
+      isEndingGift(own) && h("a.button", {href: address({plan: own.plan_id})}, t("Keep my plan")))
   }
   if (own.state === "paused") {
     return banner(own.is_unpaid ? t("Your membership is paused, because we couldn’t take your payment. Choose a plan to go on.") : t("Your membership is paused until {0}. Choose a plan to come back sooner.", when),
@@ -94,11 +100,9 @@ function standing(own) {
   return isPaying(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}: {1}.", when, money(own.next_total, nextOffer(own) ?? own)))
 }
 
-function priceTag(offer, {is_tax_added}) {
+function priceTag(offer, own) {
   if (offer.interval === "free") return h("p.price", t("Free"))
-  const monthly = is_tax_added ? t("a month, plus tax") : t("a month")
-  const yearly = is_tax_added ? t("a year, plus tax") : t("a year")
-  return h("p.price", money(offer.price, offer), " ", h("span.facts", offer.interval === "year" ? yearly : monthly))
+  return h("p.price", money(offer.price, offer), " ", h("span.facts", perInterval(offer, own)))
 }
 
 function features({max_downloads, is_retired, ...limits}) {
@@ -126,51 +130,6 @@ function countries({country, countries}) {
     select(t("Country"), "country", [["", "–"], ...options], "", orSay(chosen => ask("PUT", "/account/country", {country: chosen}).then(reload))))
 }
 
-const cardName = card => t("Card ending in {0}", card.last_digits)
-
-const promised = ({percent, months}) => months === 1 ? t("{0}% off the first month", percent) : t("{0}% off the first {1} months", percent, months)
-
-function monthlyTerms(offer, isUpgrade, when, price) {
-  if (offer.is_later) return t("You keep your plan until {0}, and pay {1} a month from then on.", when, price)
-  if (offer.is_trial) return t("Free until {0}, then {1} a month. Cancel at any time.", when, price)
-  if (isUpgrade) return t("It starts at once. Today you pay the difference until {0}, then {1} a month.", when, price)
-  return t("It renews each month, next on {0} for {1}. Cancel at any time.", when, price)
-}
-
-function yearlyTerms(offer, isUpgrade, when, price) {
-  if (offer.is_later) return t("You keep your plan until {0}, and pay {1} a year from then on.", when, price)
-  if (offer.is_trial) return t("Free until {0}, then {1} a year. Cancel at any time.", when, price)
-  if (isUpgrade) return t("It starts at once. Today you pay the difference until {0}, then {1} a year.", when, price)
-  return t("It renews each year, next on {0} for {1}. Cancel at any time.", when, price)
-}
-
-function freeTerms(offer, _isUpgrade, when) {
-  if (offer.is_later) return t("You keep your plan until {0}, and pay nothing from then on.", when)
-  return t("This plan is free. You don’t need a card.")
-}
-
-function checkout(own, offer, wish) {
-  const describe = {month: monthlyTerms, year: yearlyTerms, free: freeTerms}[offer.interval]
-  const terms = describe(offer, isPaying(own), day(offer.renews_on), money(offer.next_total, offer))
-  const isFree = offer.interval === "free"
-  const needsCard = !own.card && !isFree && (offer.to_pay > 0 || offer.is_trial)
-  const sum = (name, amount, facts) => line(name, facts, h("strong", money(amount, offer)))
-  const confirm = async () => follow(await ask("PUT", "/billing/subscription",
-    {plan_id: offer.plan_id, code: wish.code ?? undefined, expected_total: offer.total, return_path: address({...wish, paid: 1})}), wish)
-  const useCode = () => formDialog(t("Promo code"), [field(t("Code"), "code", {maxlength: 64})], t("Apply"), async ({code}) => {
-    await ask("GET", `/billing?${queryOf({code})}`)
-    go(address({...wish, code}), {replace: true})
-  })
-  return part(planWords(offer), !isFree && h("ul.lines",
-    !isPaying(own) && line(t("Promo code"), own.promotion && promised(own.promotion), button(wish.code ? t("Change") : t("Enter a code"), useCode)),
-    own.card && line(cardName(own.card), null, button(t("Change card"), () => giveCard(wish))),
-    offer.total > offer.to_pay && sum(t("From your credit"), offer.total - offer.to_pay),
-    sum(t("Due today"), offer.to_pay, t("Tax included"))),
-  h("p.hint", terms),
-  needsCard ? form([], t("Add a card"), () => giveCard(wish)) : form([], offer.to_pay ? t("Pay {0}", money(offer.to_pay, offer)) : t("Confirm"), confirm),
-  h("p", h("a", {href: address({next: wish.next})}, t("See all plans"))))
-}
-
 function payment(own, wish) {
   const redeem = () => formDialog(t("Redeem a gift"), [field(t("Code"), "code", {maxlength: 64})], t("Redeem"), async values => {
     await ask("POST", "/billing/gifts", values)
@@ -178,7 +137,7 @@ function payment(own, wish) {
     reload()
   })
   return part(t("Payment"), h("ul.lines",
-    own.card && line(cardName(own.card), t("Good until {0}", `${own.card.month}/${own.card.year}`), button(t("Change card"), () => giveCard(wish))),
+    own.card && methodLine(own.card, wish), detailsLine(own),
     line(own.credit > 0 ? t("{0} of credit", money(own.credit, own)) : t("Gifts"), t("Credit is used before your card."), button(t("Redeem a gift"), redeem))))
 }
 
@@ -200,8 +159,11 @@ function leaving(own) {
   const rest = () => formDialog(t("Take a break"), [h("p", t("You can watch until {0}. After that you pay nothing while you’re away.", when)),
     select(t("For how long?"), "months", [1, 2, 3].map(months => [months, months === 1 ? t("One month") : t("{0} months", months)]))],
   t("Pause"), ({months}) => change("/pause", {months: Number(months)}))
-  const ways = hasDaysLeft ? [["period_end", t("On {0}", when)]] : [["now", t("Now")]]
-  if (hasDaysLeft && !own.is_imported) ways.push(["now", t("Now; days left become credit")])
+  const canEndNow = !awaitsDebit(own)
+  const ways = [hasDaysLeft ? ["period_end", t("On {0}", when)] : [canEndNow ? "now" : "period_end", t("Now")]]
+  if (hasDaysLeft && canEndNow && !own.is_imported && !own.is_granted) {
+    ways.push(["now", t("Now; days left become credit")])
+  }
   const cancel = () => formDialog(t("Cancel your membership?"), [h("p", t("Your profiles, lists and history stay, in case you come back.")), select(t("When?"), "when", ways)],
     t("Yes, cancel"), values => change("/ending", values), {isDanger: true})
   return !own.is_ending && h(".actions", hasDaysLeft && !own.pause_months && button(t("Take a break"), rest), button(t("Cancel membership"), cancel))
