@@ -13,15 +13,17 @@ struct ViewerDocument {
   /// The placeholders that do not depend on the request.
   private let values: [String: String]
 
-  init(_ brand: Brand, _ t: Translator) {
+  init(_ brand: Brand, _ t: Translator, sellsPlans: Bool) {
     name = brand.identity.name.escapedForMarkup
     signIn = t("Sign in").escapedForMarkup
     let needsScripts = t("{service} needs JavaScript. Allow it, and load this page again.").escapedForMarkup
-    let links = LegalPage.allCases.filter { brand.legalVersions[$0.rawValue] != nil }.map {
+    var links = LegalPage.allCases.filter { brand.legalVersions[$0.rawValue] != nil }.map {
       #"<a href="\#($0.path)">\#($0.title(t).escapedForMarkup)</a>"#
     }
+    if sellsPlans { links.append(#"<a href="/cancel">\#(t("Cancel a subscription").escapedForMarkup)</a>"#) }
+    let settings = Self.settings(of: brand, sellsPlans: sellsPlans)
     values = [
-      "language": t.htmlAttributes, "title": name, "brand": Self.settings(of: brand).text.escapedForMarkup,
+      "language": t.htmlAttributes, "title": name, "brand": settings.text.escapedForMarkup,
       "links": Self.links(to: brand.assets), "home": Self.homeLink(brand.identity), "footer": links.joined(),
       "body": #"<noscript><p class="state">\#(needsScripts)</p></noscript>"#,
       "too-old": t(
@@ -57,7 +59,7 @@ struct ViewerDocument {
   }
 
   /// For frame/brand.js.
-  private static func settings(of brand: Brand) -> JSON {
+  private static func settings(of brand: Brand, sellsPlans: Bool) -> JSON {
     let identity = brand.identity
     let languages = brand.languages.map { tag -> JSON in
       .present([
@@ -68,7 +70,7 @@ struct ViewerDocument {
     return .present([
       "name": .string(identity.name), "fileName": .string(identity.fileName),
       "tagline": identity.tagline.map(JSON.string), "legal": brand.legalVersions.apiJSON,
-      "languages": .array(languages),
+      "languages": .array(languages), "sellsPlans": .bool(sellsPlans),
     ])
   }
 
@@ -92,17 +94,21 @@ struct ViewerDocument {
 /// Keeps each language's document until the brand changes. Loop-bound.
 final class ViewerDocuments {
   private let brand: Brand
+  private let sellsPlans: Bool
   private var version: Int64 = 0
   private var documents: [String: ViewerDocument] = [:]
 
-  init(_ brand: Brand) { self.brand = brand }
+  init(_ brand: Brand, sellsPlans: Bool) {
+    self.brand = brand
+    self.sellsPlans = sellsPlans
+  }
 
   func document(in language: String) -> ViewerDocument {
     if version != brand.version { documents = [:] }
     version = brand.version
     if let known = documents[language] { return known }
     let translator = brand.translator(for: language)
-    let document = ViewerDocument(brand, translator)
+    let document = ViewerDocument(brand, translator, sellsPlans: sellsPlans)
     documents[translator.language] = document
     return document
   }

@@ -5,6 +5,7 @@ import {start, startArticle} from "./frame/router.js"
 import {keepInSync} from "./offline/sync.js"
 import {account} from "./pages/account.js"
 import {browse} from "./pages/browse.js"
+import {cancelByEmail} from "./pages/cancel.js"
 import {activate} from "./pages/device-code.js"
 import {confirmAddress, forgotten, newPassword, signIn, signUp} from "./pages/door.js"
 import {downloads} from "./pages/downloads.js"
@@ -25,6 +26,7 @@ const PAGES = {
   "/address": {show: confirmAddress},
   "/new-email": {show: confirmNewEmail},
   "/keep-email": {show: keepEmail},
+  "/cancel": {show: cancelByEmail},
   "/activate": {show: activate, needs: "account"},
   "/profiles": {show: profiles, needs: "account"},
   "/browse": {show: browse, needs: "profile", skeleton: "grid"},

@@ -21,6 +21,8 @@ worker.addEventListener("fetch", (/** @type {any} */ event) => {
   const {request} = event
   const url = new URL(request.url)
   if (request.method !== "GET" || url.origin !== location.origin) return
+  // Billing serves the pages of cancellation links.
+  if (url.pathname.startsWith("/cancel/")) return
   const segment = `/${url.pathname.split("/")[1]}`
   if (segment === "/assets" || segment === "/brand") event.respondWith(asset(request))
   else if (request.mode === "navigate" && PAGES.includes(segment)) event.respondWith(page(request))

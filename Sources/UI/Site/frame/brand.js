@@ -3,7 +3,10 @@
 
 /** @typedef {{tag: string, texts?: string, isRightToLeft?: boolean}} Language `texts` is an uploaded table's URL. */
 
-/** @type {{name: string, fileName: string, tagline?: string, legal: Record<string, number>, languages: Language[]}} */
+/**
+ * @type {{name: string, fileName: string, tagline?: string, legal: Record<string, number>, languages: Language[],
+ *   sellsPlans?: boolean}}
+ */
 export const brand = {
   // The desk and the console keep these.
   name: "Marquee", fileName: "marquee", legal: {}, languages: [{tag: "en"}, {tag: "de"}],

@@ -1,5 +1,5 @@
 // @ts-check
-// The links to the operator's terms, privacy and contact pages.
+// The links to the operator's terms, privacy and contact pages, and to the cancellation page.
 import {isTelevision} from "../tv/layout.js"
 import {brand} from "./brand.js"
 import {fill, h} from "./dom.js"
@@ -8,9 +8,12 @@ import {t} from "./texts.js"
 const published = () => [["terms", t("Terms of Service")], ["privacy", t("Privacy Policy")], ["contact", t("Contact")]]
   .filter(([page]) => brand.legal[page])
 
+// compat sellsPlans: the server's field, not a browser's
+export const cancelLink = () => brand.sellsPlans && h("a", {href: "/cancel"}, t("Cancel a subscription"))
+
 export function drawFooter() {
   fill(document.querySelector("body > footer"),
-    published().map(([page, name]) => h("a", {href: `/legal/${page}`}, name)))
+    published().map(([page, name]) => h("a", {href: `/legal/${page}`}, name)), cancelLink())
 }
 
 /** What signing up accepts: the versions, and the sentence that links to exactly those. */

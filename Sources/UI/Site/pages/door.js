@@ -3,7 +3,7 @@ import {ask, query as queryOf} from "../frame/api.js"
 import {brand} from "../frame/brand.js"
 import {fill, h} from "../frame/dom.js"
 import {field, form, newPasswordField, passwordField, select} from "../frame/forms.js"
-import {consent} from "../frame/legal.js"
+import {cancelLink, consent} from "../frame/legal.js"
 import {notice} from "../frame/notice.js"
 import {go, reload} from "../frame/router.js"
 import {signIn as enter, watchAs} from "../frame/session.js"
@@ -40,10 +40,12 @@ async function goOn(query, isNew) {
 export function signIn({query, signal}) {
   const by = query.get("by") ?? (isTelevision ? "code" : "password")
   if (by === "code") return codeScreen(keeping("/sign-in", query, "password"), signal, () => goOn(query, false))
+  const cancel = cancelLink()
   return door(t("Sign in"),
     form([emailField({autofocus: true}), passwordField(t("Password"))], t("Sign in"), fields => comeIn("sessions", fields, query)),
     h("p.ways", h("a", {href: "/forgotten"}, t("Forgot your password?")), h("a", {href: keeping("/sign-in", query, "code")}, t("Use a code"))),
-    h("p", t("New to {service}?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))))
+    h("p", t("New to {service}?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))),
+    cancel && h("p", cancel))
 }
 
 export function signUp({query}) {
