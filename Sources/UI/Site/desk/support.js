@@ -33,8 +33,7 @@ export function supportScreen() {
       fill(content, h("p.alert", {role: "alert"}, `Find the account again. ${error.message}`)))
     fill(content, h(".columns", devices(email, account, route, refresh),
       section("Playback requests", outcome(decisions, decisionTable))),
-    outcome(billing, books => books ? billingPanels(account.user_id, books, refresh)
-      : section("Billing", hint("This account has no billing history."))))
+    outcome(billing, books => billingPanels(account.user_id, books, refresh)))
   }
 
   const search = form(field("Email address", "email", {type: "email", autofocus: true, autocomplete: "off"}),
@@ -64,6 +63,7 @@ function devices(email, account, route, refresh) {
     h("p", h("b", h("bdi", email))),
     hint(`${capitalized(account.plan || "no plan")} · ${account.country || "No country"} · ${account.user_id}`),
     hint(`Language: ${account.language ?? "not set"} · Accepted at sign-up: ${accepted.join(", ") || "not recorded"}`),
+    account.email_bounce && bounce(account.email_bounce, `${route}/bounce`, refresh),
     emailChange(account.pending_email, `${route}/email-change`, refresh),
     table("Devices", [
       column("Device", device => h("bdi.clipped", device.device)),
@@ -73,6 +73,11 @@ function devices(email, account, route, refresh) {
     ], account.sessions, "No device is signed in."),
     account.sessions.length > 0 && h(".actions", button("Sign out all devices", "", signOut)))
 }
+
+/** @param {Json} bounce @param {string} route @param {() => void} refresh */
+const bounce = ({at_ms, reason}, route, refresh) => h(".banner.bad",
+  h("p", `An email bounced on ${moment(at_ms)}, so receipts and notices are not sent: `, h("bdi", reason)),
+  button("Clear the bounce", "", () => ask("DELETE", route).then(refresh)))
 
 /** @param {Json | undefined} pending @param {string} route @param {() => void} refresh */
 function emailChange(pending, route, refresh) {

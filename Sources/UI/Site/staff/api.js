@@ -30,6 +30,9 @@ export const isReadOnly = () => may("operations:read")
 
 /** A problem document, or a request that got no answer (status 0). */
 export class Refusal extends Error {
+  /** The last part of the problem's type, such as already-refunded. */
+  kind = ""
+
   /** @param {number} status @param {string} message @param {string} pointer The field at fault, such as /title. */
   constructor(status, message, pointer = "") {
     super(message)
@@ -65,7 +68,9 @@ async function transfer(method, path, content, token, {headers, seconds = TIMEOU
   const problem = await read({body, headers: response.headers}).catch(() => proxyProblem(response.status))
   // A bad request's title, "The request is malformed", adds nothing to its detail.
   const title = response.status === 400 && problem.detail ? "" : problem.title
-  throw new Refusal(response.status, [title, problem.detail].filter(Boolean).join(". "), problem.pointer)
+  const refusal = new Refusal(response.status, [title, problem.detail].filter(Boolean).join(". "), problem.pointer)
+  refusal.kind = problem.type?.split(/[:/]/).pop() ?? ""
+  throw refusal
 }
 
 /** For a failure without a problem document, which is not a node's. @param {number} status */
