@@ -7,6 +7,7 @@ import {start} from "../staff/frame.js"
 import {collectionsScreen} from "./collections.js"
 import {customerImportScreen} from "./customer-import.js"
 import {customersScreen} from "./customers.js"
+import {differencesScreen} from "./differences.js"
 import {encodeScreen} from "./encode.js"
 import {identityScreen} from "./identity.js"
 import {importScreen} from "./import.js"
@@ -15,6 +16,7 @@ import {languagesScreen} from "./languages.js"
 import {launchScreen} from "./launch.js"
 import {legalScreen} from "./legal.js"
 import {plansScreen} from "./plans.js"
+import {promotionsScreen} from "./promotions.js"
 import {reportsScreen} from "./reports.js"
 import {storefrontScreen} from "./storefront.js"
 import {supportScreen} from "./support.js"
@@ -36,11 +38,13 @@ const EDITORS = [
 
 const BUSINESS = [
   {path: "/desk", name: "Support", show: supportScreen},
+  {path: "/desk/differences", name: "Differences", show: differencesScreen},
   {path: "/desk/launch", name: "Launch", show: launchScreen, roles: ["operations"]},
   {path: "/desk/identity", name: "Identity", show: identityScreen, roles: ["operations"], under: "/desk/launch"},
   {path: "/desk/legal", name: "Legal pages", show: legalScreen, roles: ["operations"], under: "/desk/launch"},
   {path: "/desk/languages", name: "Languages", show: languagesScreen, roles: ["operations"], under: "/desk/launch"},
   {path: "/desk/plans", name: "Plans", show: plansScreen, roles: ["operations"]},
+  {path: "/desk/promotions", name: "Promotions", show: promotionsScreen, roles: ["support", "operations"]},
   {path: "/desk/storefront", name: "Storefront", show: storefrontScreen, roles: ["operations"]},
   {path: "/desk/customers", name: "Customers", show: customersScreen, roles: ["support", "operations"]},
   {
