@@ -5,15 +5,25 @@ import {field, form, select} from "../frame/forms.js"
 import {ask, describe, Refusal} from "../staff/api.js"
 import {bar, column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
 import {DATE_ORDERS, inOwnWords} from "./import.js"
+import {renewalPanel} from "./import-renewals.js"
 import {checkbox, counted, dropZone, fileButton, page, query, section} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
+/** @typedef {(invite: boolean, progress: HTMLElement) => Promise<Json>} Run */
 
 const MAX_FILE_BYTES = 32 << 20
 const BATCH_CUSTOMERS = 200
+/** Stripe is asked about each of its customers, at a limited rate. */
+const STRIPE_BATCH_CUSTOMERS = 50
 const MAX_TRIES = 10
 const REQUEST_SECONDS = 180
 const SHOWN = 5
+const STOP_STRIPE = "Take over from Stripe"
+const TRUST_FILE = "Trust the file"
+
+/** @param {string} text */
+const withoutFlags = text => inOwnWords(text).replace(/([Pp])ass --(stop-stripe|trust-file)/g, (_, initial, flag) =>
+  `${initial === "P" ? "Tick" : "tick"} “${flag === "stop-stripe" ? STOP_STRIPE : TRUST_FILE}”`)
 
 /** @param {AbortSignal} signal */
 export function customerImportScreen(signal) {
@@ -28,24 +38,39 @@ export function customerImportScreen(signal) {
 /** @param {File} file @param {AbortSignal} signal */
 function filePanels(file, signal) {
   const preview = h(".stack")
+  let isEdited = false
   const detected = {required: false, placeholder: "Detected"}
-  const options = form(h(".pair", field("Columns", "columns", {required: false, placeholder: "Mail=email"}),
-    field("Default country", "country", {required: false, placeholder: "Such as GB", maxlength: 2}),
-    field("Sheet", "sheet", detected), field("Encoding", "encoding", detected),
-    select("Date order", "date_order", DATE_ORDERS, "")), "Read the file", async (/** @type {Json} */ values) => {
+  const options = form([
+    h(".pair", field("Columns", "columns", {required: false, placeholder: "Mail=email"}),
+      field("Default country", "country", {required: false, placeholder: "Such as GB", maxlength: 2}),
+      field("Sheet", "sheet", detected), field("Encoding", "encoding", detected),
+      select("Date order", "date_order", DATE_ORDERS, "")),
+    field("Values", "values", {required: false, placeholder: "plan:price_1Q=monthly,country:Ireland=IE"}),
+    checkbox(`${STOP_STRIPE}: stop the renewals of live Stripe subscriptions`, "stop_stripe"),
+    checkbox(`${TRUST_FILE}: it may undo a cancellation, or bring a renewal forward`, "trust_file"),
+  ], "Read the file", async (/** @type {Json} */ {stop_stripe, trust_file, ...values}) => {
+    const consent = {stop_stripe: Boolean(stop_stripe), trust_file: Boolean(trust_file)}
+    isEdited = false
     if (file.size > MAX_FILE_BYTES) throw new Refusal(413, "The file is over 32 MiB. Split it.")
     fill(preview, hint("Reading…"))
     try {
       const route = `/customers/conversions?${query({...values, country: values.country.toUpperCase()})}`
       const read = await ask("POST", route, file, {seconds: REQUEST_SECONDS, signal})
-      const report = await send(read, {dry_run: true}, preview, signal)
-      fill(preview, dryRun(read, report, preview, signal), findings(report), samples(read))
+      const report = await send(read, {...consent, dry_run: true}, preview, signal)
+      /** @type {Run} */
+      const run = (invite, progress) => {
+        if (isEdited) throw new Error("The options have changed since this dry run. Read the file again.")
+        return send(read, {...consent, invite}, progress, signal)
+      }
+      fill(preview, dryRun(report, consent.stop_stripe, run, preview), findings(report), renewalPanel(report),
+        samples(read))
     } catch (/** @type {any} */ error) {
       fill(preview)
       throw new Refusal(error.status, inOwnWords(error.message))
     }
   }, {describe})
   options.querySelector("button").classList.remove("primary")
+  options.addEventListener("input", () => isEdited = true)
   queueMicrotask(() => options.requestSubmit())
   return [h("section.panel", h("h2.clipped", {dir: "auto"}, file.name), options), preview]
 }
@@ -57,18 +82,19 @@ function totals({created, existing, subscriptions, problems}) {
     counted(subscriptions, "subscription"), counted(refused, "refused row")].join(", ")
 }
 
-/** @param {Json} read @param {Json} report @param {HTMLElement} preview @param {AbortSignal} signal */
-function dryRun(read, report, preview, signal) {
+/** @param {Json} report @param {boolean} stopsStripe @param {Run} run @param {HTMLElement} preview */
+function dryRun(report, stopsStripe, run, preview) {
   const progress = h(".stack")
   const count = report.created + report.existing
   const start = form([
     checkbox("Email an invitation to set a password", "invite"),
-    hint("Each subscription renews here after its paid-until day. Stop the old system’s renewals first."), progress,
+    hint(stopsStripe ? "This stops their renewals at Stripe." : "Customers who still renew at Stripe are refused.",
+      " If another system charges them, stop its renewals first."), progress,
   ], `Import ${counted(count, "customer")}`, async (/** @type {Json} */ {invite}) => {
-    const done = await send(read, {invite: Boolean(invite)}, progress, signal).finally(() => fill(progress))
+    const done = await run(Boolean(invite), progress).finally(() => fill(progress))
     fill(preview, section("Imported",
       h("p.verdict", {role: "status"}, `${totals(done)}, ${counted(done.invited, "invitation")}.`),
-      h("p", h("a", {href: "/desk/customers"}, "Go to the customers"))), findings(done))
+      h("p", h("a", {href: "/desk/customers"}, "Go to the customers"))), findings(done), renewalPanel(done))
   }, {describe})
   return section("Dry run", h("p", `An import would give ${totals(report)}.`), count > 0 && start)
 }
@@ -76,7 +102,7 @@ function dryRun(read, report, preview, signal) {
 /** @param {Json} report */
 const findings = ({problems, warnings}) => [["Refused rows", problems], ["Warnings", warnings]].map(([name, groups]) =>
   groups.length > 0 && section(name, table(name, [
-    textColumn("Why", group => [inOwnWords(group.message), group.example && [" Found: ", h("bdi", group.example)]]),
+    textColumn("Why", group => [withoutFlags(group.message), group.example && [" Found: ", h("bdi", group.example)]]),
     numberColumn("Count", group => group.count), column("First lines", group => group.lines.join(", ")),
   ], groups, "")))
 
@@ -92,12 +118,18 @@ const samples = ({format, customers}) => section("The first customers", hint(`Re
 /** @param {Json} read @param {Json} options @param {HTMLElement} progress @param {AbortSignal} signal */
 async function send({customers, problems, warnings}, options, progress, signal) {
   /** @type {Json} */
-  const total = {created: 0, existing: 0, subscriptions: 0, invited: 0, ...structuredClone({problems, warnings})}
-  for (let first = 0; first < customers.length; first += BATCH_CUSTOMERS) {
+  const total = {
+    created: 0, existing: 0, subscriptions: 0, invited: 0, ending: 0, renewals: [],
+    ...structuredClone({problems, warnings}),
+  }
+  const asksStripe = customers.some((/** @type {Json} */ customer) => customer.stripe_customer)
+  const size = asksStripe ? STRIPE_BATCH_CUSTOMERS : BATCH_CUSTOMERS
+  for (let first = 0; first < customers.length; first += size) {
     const words = `${options.dry_run ? "Checking" : "Importing"} ${counted(customers.length, "customer")}`
     fill(progress, hint(`${words}. Keep this page open.`), bar(words, first / customers.length))
-    const report = await sendBatch(customers.slice(first, first + BATCH_CUSTOMERS), options, signal)
-    for (const name of ["created", "existing", "subscriptions", "invited"]) total[name] += report[name]
+    const report = await sendBatch(customers.slice(first, first + size), options, signal)
+    for (const name of ["created", "existing", "subscriptions", "invited", "ending"]) total[name] += report[name] ?? 0
+    total.renewals.push(...report.renewals ?? [])
     for (const name of ["problems", "warnings"]) addNotes(total[name], report[name])
   }
   return total

@@ -19,7 +19,7 @@ const ID_SOURCES = [["", "From the file"], ["true", "Made from names"]]
 
 /** The node's advice names the command's flags. @param {string} text */
 export function inOwnWords(text) {
-  const flags = /(pass )?--(columns|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
+  const flags = /(pass )?--(columns|values|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
   const advice = text.replace("pass --make-ids", "set “IDs” to “Made from names”")
   return advice.replace(flags, (_, verb, flag, value) =>
     `${verb ? "set " : ""}“${capitalized(flag.replace("-", " "))}”${value ? " to " : ""}`)
