@@ -78,6 +78,7 @@ export function editMarket(book, known, onChange) {
   prompt(known ? "Edit the prices" : "New prices", [
     field("Countries", "countries",
       {value: market.countries.map(countryName).join(", "), placeholder: "Germany, Austria", required: false}),
+    hint("For a state’s own tax, add prices for a code such as US-NY. The rest of its country needs prices too."),
     checkbox("Also every country that has no prices yet", "has_rest"),
     select("Currency", "currency", currencies, market.currency),
     book.plans.map(plan => plan.interval === "free"

@@ -43,6 +43,7 @@ export function plansScreen() {
 
 /** @param {PriceBook} book */
 function introduction(book) {
+  if (book.isAhead) return `None of your prices is in effect yet. These are scheduled for ${book.current?.from}.`
   if (book.current) return `These prices apply from ${book.current.from}.`
   const meanwhile = book.listing.has_example ? "the test provider sells three example plans" : "nobody can subscribe"
   return `Add your plans, a seller and prices, then publish them. Until then, ${meanwhile}.`
@@ -143,10 +144,23 @@ function schedulePanel(book, reload) {
 function publish(book, reload) {
   const unpriced = book.plans.find(plan => !plan.is_retired && !book.hasPrice(plan))
   if (unpriced) throw new Error(`${unpriced.name} needs a price. Set one under Prices.`)
+  const warning = h("p.alert", {role: "status"})
+  /** @param {string} day Empty for now. */
+  function warn(day) {
+    const later = book.scheduled.find(version => version.from > day)
+    return fill(warning, book.isAhead && day < book.current?.from && "This brings the scheduled prices forward. ",
+      later && `The version scheduled for ${later.from} replaces this one on that day, and undoes any change that it`
+        + " lacks. To keep your changes, withdraw it and schedule it again.")
+  }
   prompt("Publish plans and prices", [
-    h("p", "Subscribers get changed prices and limits at their next renewal. No email tells them."),
-    book.scheduled.length > 0 && h("p", `The prices scheduled for ${book.scheduled[0].from} still take effect.`),
-    field("First day (leave empty for now)", "from", {type: "date", min: book.earliestDay, required: false}),
+    h("p", "Subscribers get lower prices and changed limits at their next renewal. A higher price reaches them only"
+      + " after a notice, and they renew at the old price until it has been out long enough."),
+    hint("Without a mail server, you must tell them yourself. Customers imported with their own price keep it."),
+    field("First day (leave empty for now)", "from", {
+      type: "date", min: book.earliestDay, required: false,
+      oninput: (/** @type {Json} */ event) => warn(event.target.value),
+    }),
+    warn(""),
   ], "Publish", async ({from}) => {
     if (JSON.stringify((await ask("GET", ROUTE)).versions) !== JSON.stringify(book.versions)) {
       throw new Error("Prices were published since you began. Discard your changes to see them.")

@@ -15,8 +15,8 @@ export const TIERS = {
 
 const REGIONS = new Intl.DisplayNames("en", {type: "region"})
 
-/** @param {string} code */
-export const countryName = code => REGIONS.of(code) ?? code
+/** A state or province keeps its code, such as US-NY. @param {string} code */
+export const countryName = code => code.includes("-") ? code : (REGIONS.of(code) ?? code)
 
 /** @param {Json} market */
 export function marketName({countries}) {
@@ -59,8 +59,10 @@ export class PriceBook {
         if (!this.plans.some(known => known.id === plan.id)) this.plans.push({...TIERS[plan.tier], ...plan})
       }
       this.sellers = {...version.sellers, ...this.sellers}
+      // A newer version of a country also replaces its regions.
+      const newer = new Set(this.markets.flatMap(market => market.countries))
       for (const market of version.markets) {
-        const countries = market.countries.filter((/** @type {string} */ code) => !this.marketOf(code))
+        const countries = market.countries.filter((/** @type {string} */ code) => !newer.has(code.slice(0, 2)))
         if (countries.length) this.markets.push({...market, countries})
       }
       if (version.plans) return
@@ -69,6 +71,8 @@ export class PriceBook {
 
   get content() { return {plans: this.plans, sellers: this.sellers, markets: this.markets} }
   get isChanged() { return JSON.stringify(this.content) !== this.saved }
+  /** Whether it starts from a scheduled version, because none is in effect yet. */
+  get isAhead() { return this.current?.from > this.listing.today }
   /** The first day for which a version can be scheduled or withdrawn. */
   get earliestDay() { return new Date(Date.parse(this.listing.today) + 2 * 86_400_000).toISOString().slice(0, 10) }
 
@@ -96,8 +100,10 @@ export class PriceBook {
     for (const market of this.markets) delete market.prices[plan.id]
   }
 
-  /** @param {string} text A country's English name or its code. @returns {string} */
+  /** @param {string} text A country's English name or its code, or a region's code. @returns {string} */
   countryCode(text) {
+    const region = text.toUpperCase().match(/^([A-Z]{2})-[A-Z0-9]{1,3}$/)
+    if (region && this.listing.countries.includes(region[1])) return region[0]
     const code = this.listing.countries.find((/** @type {string} */ known) =>
       [known, countryName(known)].some(name => folded(name) === folded(text)))
     if (code) return code
