@@ -76,6 +76,9 @@ static const unsigned char desk_deletion_js[] = {
 static const unsigned char desk_desk_css[] = {
 #embed "../../../UI/Site/desk/desk.css"
 };
+static const unsigned char desk_differences_js[] = {
+#embed "../../../UI/Site/desk/differences.js"
+};
 static const unsigned char desk_draft_js[] = {
 #embed "../../../UI/Site/desk/draft.js"
 };
@@ -90,6 +93,9 @@ static const unsigned char desk_fields_js[] = {
 };
 static const unsigned char desk_identity_js[] = {
 #embed "../../../UI/Site/desk/identity.js"
+};
+static const unsigned char desk_import_renewals_js[] = {
+#embed "../../../UI/Site/desk/import-renewals.js"
 };
 static const unsigned char desk_import_js[] = {
 #embed "../../../UI/Site/desk/import.js"
@@ -133,8 +139,14 @@ static const unsigned char desk_preview_js[] = {
 static const unsigned char desk_price_book_js[] = {
 #embed "../../../UI/Site/desk/price-book.js"
 };
+static const unsigned char desk_promotions_js[] = {
+#embed "../../../UI/Site/desk/promotions.js"
+};
 static const unsigned char desk_recipe_js[] = {
 #embed "../../../UI/Site/desk/recipe.js"
+};
+static const unsigned char desk_refund_js[] = {
+#embed "../../../UI/Site/desk/refund.js"
 };
 static const unsigned char desk_release_js[] = {
 #embed "../../../UI/Site/desk/release.js"
@@ -156,6 +168,9 @@ static const unsigned char desk_storefront_js[] = {
 };
 static const unsigned char desk_subscriber_report_js[] = {
 #embed "../../../UI/Site/desk/subscriber-report.js"
+};
+static const unsigned char desk_subscription_js[] = {
+#embed "../../../UI/Site/desk/subscription.js"
 };
 static const unsigned char desk_support_js[] = {
 #embed "../../../UI/Site/desk/support.js"
@@ -289,8 +304,17 @@ static const unsigned char pages_account_js[] = {
 static const unsigned char pages_billboard_js[] = {
 #embed "../../../UI/Site/pages/billboard.js"
 };
+static const unsigned char pages_billing_js[] = {
+#embed "../../../UI/Site/pages/billing.js"
+};
 static const unsigned char pages_browse_js[] = {
 #embed "../../../UI/Site/pages/browse.js"
+};
+static const unsigned char pages_cancel_js[] = {
+#embed "../../../UI/Site/pages/cancel.js"
+};
+static const unsigned char pages_checkout_js[] = {
+#embed "../../../UI/Site/pages/checkout.js"
 };
 static const unsigned char pages_device_code_js[] = {
 #embed "../../../UI/Site/pages/device-code.js"
@@ -307,11 +331,17 @@ static const unsigned char pages_downloads_js[] = {
 static const unsigned char pages_email_change_js[] = {
 #embed "../../../UI/Site/pages/email-change.js"
 };
+static const unsigned char pages_email_confirmation_js[] = {
+#embed "../../../UI/Site/pages/email-confirmation.js"
+};
 static const unsigned char pages_episodes_js[] = {
 #embed "../../../UI/Site/pages/episodes.js"
 };
 static const unsigned char pages_home_js[] = {
 #embed "../../../UI/Site/pages/home.js"
+};
+static const unsigned char pages_invoice_details_js[] = {
+#embed "../../../UI/Site/pages/invoice-details.js"
 };
 static const unsigned char pages_lists_js[] = {
 #embed "../../../UI/Site/pages/lists.js"
@@ -327,6 +357,9 @@ static const unsigned char pages_title_js[] = {
 };
 static const unsigned char pages_watch_js[] = {
 #embed "../../../UI/Site/pages/watch.js"
+};
+static const unsigned char pages_withdrawal_js[] = {
+#embed "../../../UI/Site/pages/withdrawal.js"
 };
 static const unsigned char player_abr_js[] = {
 #embed "../../../UI/Site/player/abr.js"
@@ -454,11 +487,13 @@ static const csite_file files[] = {
   {"desk/customers.js", desk_customers_js, sizeof desk_customers_js},
   {"desk/deletion.js", desk_deletion_js, sizeof desk_deletion_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
+  {"desk/differences.js", desk_differences_js, sizeof desk_differences_js},
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
   {"desk/drop.js", desk_drop_js, sizeof desk_drop_js},
   {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
   {"desk/fields.js", desk_fields_js, sizeof desk_fields_js},
   {"desk/identity.js", desk_identity_js, sizeof desk_identity_js},
+  {"desk/import-renewals.js", desk_import_renewals_js, sizeof desk_import_renewals_js},
   {"desk/import.js", desk_import_js, sizeof desk_import_js},
   {"desk/inbox.js", desk_inbox_js, sizeof desk_inbox_js},
   {"desk/index.html", desk_index_html, sizeof desk_index_html},
@@ -473,7 +508,9 @@ static const csite_file files[] = {
   {"desk/plans.js", desk_plans_js, sizeof desk_plans_js},
   {"desk/preview.js", desk_preview_js, sizeof desk_preview_js},
   {"desk/price-book.js", desk_price_book_js, sizeof desk_price_book_js},
+  {"desk/promotions.js", desk_promotions_js, sizeof desk_promotions_js},
   {"desk/recipe.js", desk_recipe_js, sizeof desk_recipe_js},
+  {"desk/refund.js", desk_refund_js, sizeof desk_refund_js},
   {"desk/release.js", desk_release_js, sizeof desk_release_js},
   {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
   {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
@@ -481,6 +518,7 @@ static const csite_file files[] = {
   {"desk/season.js", desk_season_js, sizeof desk_season_js},
   {"desk/storefront.js", desk_storefront_js, sizeof desk_storefront_js},
   {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
+  {"desk/subscription.js", desk_subscription_js, sizeof desk_subscription_js},
   {"desk/support.js", desk_support_js, sizeof desk_support_js},
   {"desk/title-picker.js", desk_title_picker_js, sizeof desk_title_picker_js},
   {"desk/title.js", desk_title_js, sizeof desk_title_js},
@@ -525,19 +563,25 @@ static const csite_file files[] = {
   {"offline/viewing.js", offline_viewing_js, sizeof offline_viewing_js},
   {"pages/account.js", pages_account_js, sizeof pages_account_js},
   {"pages/billboard.js", pages_billboard_js, sizeof pages_billboard_js},
+  {"pages/billing.js", pages_billing_js, sizeof pages_billing_js},
   {"pages/browse.js", pages_browse_js, sizeof pages_browse_js},
+  {"pages/cancel.js", pages_cancel_js, sizeof pages_cancel_js},
+  {"pages/checkout.js", pages_checkout_js, sizeof pages_checkout_js},
   {"pages/device-code.js", pages_device_code_js, sizeof pages_device_code_js},
   {"pages/door.js", pages_door_js, sizeof pages_door_js},
   {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
   {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
   {"pages/email-change.js", pages_email_change_js, sizeof pages_email_change_js},
+  {"pages/email-confirmation.js", pages_email_confirmation_js, sizeof pages_email_confirmation_js},
   {"pages/episodes.js", pages_episodes_js, sizeof pages_episodes_js},
   {"pages/home.js", pages_home_js, sizeof pages_home_js},
+  {"pages/invoice-details.js", pages_invoice_details_js, sizeof pages_invoice_details_js},
   {"pages/lists.js", pages_lists_js, sizeof pages_lists_js},
   {"pages/membership.js", pages_membership_js, sizeof pages_membership_js},
   {"pages/profiles.js", pages_profiles_js, sizeof pages_profiles_js},
   {"pages/title.js", pages_title_js, sizeof pages_title_js},
   {"pages/watch.js", pages_watch_js, sizeof pages_watch_js},
+  {"pages/withdrawal.js", pages_withdrawal_js, sizeof pages_withdrawal_js},
   {"player/abr.js", player_abr_js, sizeof player_abr_js},
   {"player/casting.js", player_casting_js, sizeof player_casting_js},
   {"player/controls.js", player_controls_js, sizeof player_controls_js},
