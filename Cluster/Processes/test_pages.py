@@ -41,7 +41,8 @@ adjustment four-eyes no-customer no-systems plans-are-sold price-book signature 
 title-deleted collections no-collection no-trailer edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
 contrast unusable-file index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
-no-report report-size customer-file no-email authorization-pending slow-down grant-type feature-level no-quorum""".split())
+no-report report-size customer-file no-email authorization-pending slow-down grant-type feature-level no-quorum
+already-refunded no-difference""".split())
 
 
 def rides(directory):
