@@ -170,6 +170,6 @@ extension PriceBookVersions {
 }
 
 extension JSON {
-  /// Of a price book version.
+  /// The day from which a price book version applies.
   fileprivate var firstDay: String { self["from"]?.string ?? "" }
 }

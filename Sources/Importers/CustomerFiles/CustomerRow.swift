@@ -51,6 +51,9 @@ struct CustomerRow {
     values[.language] = texts[.language].map { String($0.map { $0 == "_" ? "-" : $0 }) }
     let status = CustomerColumns.key(texts[.status] ?? "active")
     if texts[.endedAt] != nil {
+      guard texts[.endedAt, default: ""].count(where: \.isNumber) >= 4 else {
+        throw refusal(.endedAt, "Expected a date, or an empty cell.")
+      }
       guard !Self.renewing.contains(status) || texts[.status] == nil else {
         throw refusal(.endedAt, "The subscription has ended, but its status says that it renews. Correct either.")
       }

@@ -43,7 +43,7 @@ struct PaymentProcessor {
       try action(&books)
     }
     let hasChanged = try await change(&record, decide) { books, rival in
-      guard rival.isEnding else { throw Self.billedByStripe }
+      guard !rival.mayCharge else { throw Self.billedByStripe }
       try decide(&books)
     }
     if hasChanged { try await settle(&record) }
@@ -80,15 +80,22 @@ struct PaymentProcessor {
     beside: (inout Books, ProviderSubscription) throws -> Void
   ) async throws -> Bool {
     var customerID: String?
+    var isWithdrawal = false
     let hasChanged = try await store.change(&record) {
       var books = $0.books
       try decide(&books)
       let mustAsk = provider.records != nil && !$0.restore.isPaused && books.commits(moreThan: $0.books)
       customerID = mustAsk ? books.standing.customerID : nil
+      isWithdrawal = books.newEvents.contains { $0.type == Withdrawal.eventType }
       if customerID == nil { $0.books = books }
     }
     guard let customerID else { return hasChanged }
-    let customer = try await comparison.compare(&record, customerID: customerID)
+    var customer: ProviderCustomer?
+    do { customer = try await comparison.compare(&record, customerID: customerID) } catch let failure as ProviderFailure
+    {
+      // A withdrawal has a deadline, and the provider refunds no more than was paid.
+      guard isWithdrawal else { throw failure }
+    }
     try await store.change(&record) {
       var books = $0.books
       try decide(&books)

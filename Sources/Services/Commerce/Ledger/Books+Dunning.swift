@@ -25,8 +25,14 @@ extension Books {
   public var isCardDisputed: Bool {
     guard let card = standing.card else { return false }
     let own = payments.filter { $0.cardID == card.id && $0.state == .succeeded }
-    let consent = max(card.addedMilliseconds ?? 0, own.last { $0.returnURL != nil }?.beganMilliseconds ?? 0)
+    let consent = consent(to: card)
     return own.contains { $0.isDisputed && ($0.disputedMilliseconds ?? $0.beganMilliseconds) >= consent }
+  }
+
+  /// When the customer last entered a card, or paid with it.
+  func consent(to card: Card) -> Int64 {
+    let last = payments.last { $0.cardID == card.id && $0.state == .succeeded && $0.returnURL != nil }
+    return max(card.addedMilliseconds ?? 0, last?.beganMilliseconds ?? 0)
   }
 
   public var remedy: PaymentRemedy {

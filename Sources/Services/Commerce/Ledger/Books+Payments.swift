@@ -94,6 +94,7 @@ extension Books {
   mutating func collect(returnURL: String?) {
     guard let place = standing.subscription?.firstDocument, let invoice = documents[place: place] else { return }
     if toCharge(for: invoice) == 0 { return markPaid(place) }
+    if standing.card?.kind == .sepaDebit, invoice.currency != "EUR" { removeCard("SEPA debit pays only euros.") }
     guard standing.card != nil else { return missed("The account has no card") }
     if returnURL == nil, let hardDecline { return missed(hardDecline.failureText) }
     if returnURL == nil, isCardDisputed { return missed("An earlier payment was disputed") }
@@ -322,7 +323,9 @@ extension Books {
     if found.isFraud, payment.isFraud == nil {
       payment.isFraud = true
       let isSameNumber = found.fingerprint != nil && found.fingerprint == standing.card?.fingerprint
-      if let card = standing.card, card.id == payment.cardID || isSameNumber, (card.addedMilliseconds ?? 0) <= began {
+      if let card = standing.card, card.id == payment.cardID || isSameNumber, consent(to: card) <= began,
+        payment.dispute != .won
+      {
         removeCard("Its holder disputed a payment as fraud.")
       }
     }

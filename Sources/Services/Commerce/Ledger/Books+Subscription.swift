@@ -145,6 +145,9 @@ extension Books {
       return markPaid(issue(invoice))
     }
     guard standing.card != nil else { throw .noCard }
+    // A debit starts the plan on trust, and so must not follow one that has failed.
+    let lastDebit = payments.last { $0.state == .succeeded || $0.isProcessing == true }
+    if standing.card?.kind == .sepaDebit, lastDebit?.state == .failed || invoice.currency != "EUR" { throw .noDebit }
     standing.order = order
     charge(for: invoice, place: nil, returnURL: returnURL)
   }

@@ -16,7 +16,7 @@ public struct Card: StoredObject, Sendable {
   /// True if it pays without its holder only under an e-mandate.
   public var needsMandate: Bool?
   var mandateID: String?
-  /// Of its bank.
+  /// The country of its bank.
   public var country: String?
   /// The provider's hash of its number.
   public var fingerprint: String?

@@ -1,4 +1,4 @@
-// Notices before a charge: which one is due, and when. None is issued for a day that has already come.
+// Notices before a charge: which one is due, and when. No reminder is issued for a day that has already come.
 
 import Base
 import Viewers
@@ -62,7 +62,14 @@ public enum ChargeNotice: String, Sendable {
   /// - Returns: false if no charge is coming.
   @discardableResult
   func issue(in books: inout Books) -> Bool {
-    guard let subscription = Self.renewing(in: books), let renewal = books.nextRenewal else { return false }
+    guard books.policy.level.allows(.chargeNotices), let subscription = books.standing.subscription,
+      let renewal = books.nextRenewal
+    else { return false }
+    if let price = RenewalPrice(of: subscription, in: books), price.isLower {
+      // The end of a sale must not raise what was announced.
+      books.standing.subscription?.nextPrice = AgreedPrice(price.listing)
+      books.standing.subscription?.priceNotice = nil
+    }
     if let reminder = Self.reminder(of: subscription, in: books), reminder.day <= books.today {
       books.standing.subscription?.remindedDay = subscription.nextDay
     }

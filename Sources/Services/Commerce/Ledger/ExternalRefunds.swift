@@ -1,6 +1,9 @@
 // Books the refunds of one payment that were made at the provider, such as in its dashboard.
 
 public struct ExternalRefunds {
+  /// An older refund causes no email.
+  private static let newsMilliseconds: Int64 = 3 * 86_400_000
+
   private let place: Int64
   private let listed: [ProviderTransaction]
 
@@ -27,6 +30,9 @@ public struct ExternalRefunds {
       let number = books.beginRefund(refund.amount, of: place, why: "Refund")
       books.payments[Int(place) - 1].refunds[Int(number) - 1].isExternal = true
       books.take(refund.outcome, ofRefund: number, of: place)
+      if refund.milliseconds < books.nowMilliseconds - Self.newsMilliseconds, !books.newEvents.isEmpty {
+        books.newEvents[books.newEvents.count - 1].isReconciled = true
+      }
     }
     let rest = min(withdrawn, books.refundable(of: place))
     if rest > 0 { books.beginRefund(rest, of: place, why: "Refund") }

@@ -19,7 +19,6 @@ public struct ImportedTerms {
   public private(set) var subscriptionToStop: String?
   public private(set) var warnings: [String] = []
 
-  public var givesPlan: Bool { listing != nil }
   public var hasOwnPrice: Bool { listing?.isOwnPrice == true }
 
   /// - Parameter customer: nil if the row names none, or Stripe does not know them.
@@ -47,7 +46,12 @@ public struct ImportedTerms {
     listing = try priced(in: market, isTaxAdded: live?.isTaxAdded)
     guard listing?.plan.terms.isFree == false else { return }
     renewalDay = try Self.lastDay(row.paidUntil, today: Day(atMilliseconds: nowMilliseconds, in: market.zone)) + 1
-    if row.customerID != nil, !row.isEnding { try checkPayment(of: customer) }
+    guard row.customerID != nil, !row.isEnding else { return }
+    try checkPayment(of: customer)
+    if row.options.stopsStripe, live == nil {
+      warnings.append(
+        "Stripe has no live subscription, so it renews as the file says. Check that it was not cancelled.")
+    }
   }
 
   private static func subscription(of customer: ProviderCustomer?, named id: String?) throws(Problem)
@@ -65,7 +69,19 @@ public struct ImportedTerms {
   }
 
   private mutating func takeState(of live: ProviderSubscription) throws(Problem) {
+    guard live.isPaid else {
+      warnings.append(
+        "The subscription is not paid up at Stripe, which goes on collecting. The account gets no plan. Import the"
+          + " row again once it is paid.")
+      row.isEnding = true
+      return
+    }
     if !live.isEnding {
+      guard !row.isEnding || row.subscriptionID != nil else {
+        throw .badRequest(
+          "The file has it as ended or unpaid, but a subscription renews at Stripe. Put its ID into the column"
+            + " stripe_subscription, or none if it is for another product.", pointer: "/stripe_customer")
+      }
       guard row.options.stopsStripe else {
         throw .badRequest(
           "The subscription still renews at Stripe, so both would charge. Pass --stop-stripe to take it over. If it"
@@ -74,10 +90,7 @@ public struct ImportedTerms {
       subscriptionToStop = live.id
     }
     row.isTrial = live.isTrial
-    if !live.isPaid {
-      warnings.append("The subscription is not paid up at Stripe, so the account gets no plan.")
-      row.isEnding = true
-    } else if !live.isEnding || live.isTakenOver {
+    if !live.isEnding || live.isTakenOver {
       row.isEnding = false
     } else if !row.isEnding, !row.options.trustsFile {
       warnings.append("It is cancelled at Stripe, and will not renew. If you stopped it yourself, pass --trust-file.")
@@ -114,6 +127,10 @@ public struct ImportedTerms {
       throw .badRequest(
         "Expected a price in \(code) such as \(example): above zero, and at most ten times the plan's.",
         pointer: "/amount")
+    }
+    guard row.interval != nil || (listed.plan.price / 4...3 * listed.plan.price).contains(amount) else {
+      throw .badRequest(
+        "It is far from the plan's price. Say in the column interval what it is for.", pointer: "/amount")
     }
     let own = listed.repriced(amount, isTaxIncluded: isTaxAdded.map(!) ?? market.tax.isIncluded, source: .imported)
     return own.total == listed.total ? listed : own

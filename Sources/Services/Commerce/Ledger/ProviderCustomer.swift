@@ -6,7 +6,8 @@ import Viewers
 public struct ProviderCustomer: Sendable {
   /// Nil unless Marquee created the customer.
   public var account: UUID?
-  public var instruction: RenewalInstruction?
+  /// By account. An imported customer may have belonged to another one before.
+  public var instructions: [UUID: RenewalInstruction] = [:]
   /// Those that have not ended.
   public var subscriptions: [ProviderSubscription] = []
   /// The default payment method, if Marquee can charge it.
@@ -20,8 +21,8 @@ public struct ProviderCustomer: Sendable {
   public func rivals(of books: Books) -> [ProviderSubscription] {
     subscriptions.filter { subscription in
       books.standing.otherSubscriptions?.contains(subscription.id) != true
-        && (!subscription.isEnding || (subscription.isPaid && subscription.lastDay(in: books.market) >= books.today))
-    }.sorted { !$0.isEnding && $1.isEnding }
+        && (subscription.mayCharge || subscription.lastDay(in: books.market) >= books.today)
+    }.sorted { $0.mayCharge && !$1.mayCharge }
   }
 }
 
@@ -39,12 +40,27 @@ public struct ProviderSubscription: Sendable {
   public var amount: Int64 = 0
   public var currency = ""
   public var interval = PlanTerms.Interval.month
-  public var isTaxAdded = false
+  /// Nil if a setting of the Stripe account decides.
+  public var isTaxAdded: Bool?
   public var card: Card?
   /// What Marquee cannot continue, such as `has several prices`.
   public var obstacle: String?
 
   public init() {}
+
+  /// Stripe retries an unpaid invoice even if the subscription is set to end.
+  public var mayCharge: Bool { !isEnding || !isPaid }
+
+  /// Lets Marquee charge beside a subscription. A renewal that it has postponed is due again in a week.
+  public static func ignore(_ id: String, in books: inout Books) {
+    books.standing.otherSubscriptions = (books.standing.otherSubscriptions ?? []).filter { $0 != id } + [id]
+    guard let own = books.standing.subscription, own.postponedDay == own.nextDay, own.renewsNext else { return }
+    let day = max(books.today + 7, own.until)
+    guard day < own.nextDay else { return }
+    books.standing.subscription?.move(to: day)
+    books.tell("subscription.extended", "\(id) is for another product, so the renewal moves to \(day).")
+    ChargeNotice.renewal.issue(in: &books)
+  }
 
   func lastDay(in market: Market?) -> Day { Day(atMilliseconds: periodEndSeconds * 1000, in: market?.zone) }
 
@@ -53,13 +69,14 @@ public struct ProviderSubscription: Sendable {
     guard books.pending == nil, var subscription = books.standing.subscription, subscription.state != .cancelled,
       subscription.nextDay <= books.today
     else { return }
-    let day = max(lastDay(in: books.market), books.today) + 1
+    let day = max(isPaid ? lastDay(in: books.market) : books.today, books.today) + 1
     if subscription.state == .pastDue {
       books.waiveUnpaid()
       subscription.state = .active
       subscription.isUnpaid = false
     }
     subscription.move(to: max(day, subscription.until))
+    subscription.postponedDay = subscription.nextDay
     books.standing.subscription = subscription
     books.tell("subscription.extended", "Stripe still bills \(id), so the renewal moves to \(subscription.nextDay).")
   }

@@ -40,7 +40,7 @@ public struct ProviderDispute: Sendable {
   public var isFraud = false
   /// When it began, since 1970.
   public var milliseconds: Int64?
-  /// Of the card.
+  /// The card's fingerprint.
   public var fingerprint: String?
 
   public init(state: Payment.Dispute?, amount: Int64, fees: [Fee]) {

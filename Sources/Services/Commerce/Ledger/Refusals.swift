@@ -19,6 +19,9 @@ extension Problem {
     "Wait for it to finish, or cancel it with DELETE /api/v1/billing/payments.")
   static let noCard = Problem(
     402, "no-card", "The account has no card", "Add one with POST /api/v1/billing/card-setups.")
+  static let noDebit = Problem(
+    402, "declined", "This order cannot be paid by SEPA debit",
+    "The last debit failed, or the price is not in euros. Add a card.")
   static let pastDue = Problem(
     409, "past-due", "An invoice is past due", "Pay it first: POST /api/v1/billing/payments.")
   static let notSubscribed = Problem(409, "not-subscribed", "The account has no active subscription")

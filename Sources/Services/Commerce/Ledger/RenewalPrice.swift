@@ -45,6 +45,8 @@ struct RenewalPrice {
   private(set) var listing: Listing
   /// Whether such a notice has yet to be issued.
   private(set) var needsNotice = false
+  /// Whether it is below what the customer has accepted.
+  private(set) var isLower = false
 
   /// Nil if the plan has no price in the account's country.
   init?(of subscription: Subscription, in books: Books) {
@@ -63,6 +65,8 @@ struct RenewalPrice {
       listing = ceiling
     } else if isHigher {
       needsNotice = notice?.price != AgreedPrice(listed)
+    } else {
+      isLower = listed.total < ceiling.total
     }
   }
 

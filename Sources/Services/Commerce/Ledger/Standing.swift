@@ -21,6 +21,8 @@ public struct Subscription: StoredObject, Sendable {
   var importedCurrency: String?
   var isImportedTrial: Bool?
   var isEndedByImport: Bool?
+  /// The renewal that was moved to this day because of a Stripe subscription.
+  var postponedDay: Day?
   /// True while its period is a gift from support.
   public internal(set) var isGranted: Bool?
   /// The prices of `terms` and `nextTerms`.
@@ -91,6 +93,7 @@ public struct Subscription: StoredObject, Sendable {
     member("is_trial_unused", &isTrialUnused)
     member("is_imported_trial", &isImportedTrial)
     member("is_ended_by_import", &isEndedByImport)
+    member("postponed_day", &postponedDay)
     member("is_granted", &isGranted)
     member("price", &price)
     member("next_price", &nextPrice)
@@ -149,7 +152,7 @@ public struct Standing: StoredObject, Sendable {
   public var customerID: String?, setupID: String?
   public var card: Card?
   /// True while its card is one that an imported customer has saved, or has yet to be looked up.
-  var isCardAtProvider: Bool?
+  public internal(set) var isCardAtProvider: Bool?
   var isCardWarned = false
   /// Why the subscription has to end as soon as no payment is pending.
   public var mustEnd: String?
@@ -181,6 +184,10 @@ public struct Standing: StoredObject, Sendable {
     summary.state = subscription.state.rawValue
     summary.isEnding = subscription.isEnding
     summary.customerID = customerID
+    if let price = subscription.price, price.isFixed == true {
+      summary.ownAmount = Currency.decimal(price.amount, in: price.currency)
+      summary.ownCurrency = price.currency
+    }
     if terms?.isFree == false {
       summary.paidUntil = "\((subscription.isUnpaid ? subscription.from : subscription.nextDay) + -1)"
     }

@@ -81,11 +81,19 @@ public struct SubscriptionImport {
   }
 
   /// - Returns: whether the row has replaced the subscription.
-  private mutating func correct(_ known: Subscription, to listing: Listing, in books: inout Books) -> Bool {
+  private mutating func correct(_ known: Subscription, to listed: Listing, in books: inout Books) -> Bool {
+    let isOtherPlan = listed.plan.terms.id != known.terms.id
+    var listing = listed
+    if !isOtherPlan, row.amount == nil, let own = known.price, own.currency == listed.market.currency.code,
+      own.isFixed == true || row.country == books.standing.country
+    {
+      listing = listed.repriced(
+        own.amount, isTaxIncluded: own.isTaxIncluded, source: own.isFixed == true ? .imported : .agreed)
+    }
     let hasOtherTerms =
-      listing.plan.terms.id != known.terms.id || row.country != books.standing.country
-      || (row.amount != nil && listing.plan.price != known.rate)
-    // An outdated export looks like these two.
+      isOtherPlan || row.country != books.standing.country || (row.amount != nil && listing.plan.price != known.rate)
+    // An outdated export looks like these three.
+    let isDearer = listing.plan.price > known.rate
     let isSooner = terms.renewalDay.map { $0 < known.nextDay } ?? false
     let resumes = known.isEnding && !row.isEnding
     guard hasOtherTerms || isSooner || resumes else { return false }
@@ -96,8 +104,10 @@ public struct SubscriptionImport {
     let isTrusted = row.options.trustsFile
     if resumes, !isTrusted {
       warnings.append("An earlier import cancelled the renewal. If this file is right, pass --trust-file.")
-    } else if !hasOtherTerms, !isTrusted {
-      warnings.append("An earlier import has a later renewal. If this file is right, pass --trust-file.")
+    }
+    if !isOtherPlan, isSooner || isDearer, !isTrusted {
+      warnings.append("An earlier import renews later, or for less. If this file is right, pass --trust-file.")
+      return false
     }
     guard hasOtherTerms || isTrusted else { return false }
     let until = end(in: books)

@@ -32,7 +32,8 @@ enum SupportChange {
   static func grant(_ planID: String, days: Int64, in books: inout Books) throws(Problem) {
     guard books.pending == nil else { throw .paymentPending }
     let before = books.standing.subscription
-    guard books.standing.terms?.isFree != false || (before?.isGranted == true && before?.isEnding == true) else {
+    let isPaying = books.standing.terms?.isFree == false || books.nextRenewal != nil
+    guard !isPaying || (before?.isGranted == true && before?.isEnding == true) else {
       throw .cannotAdjust("The account has a subscription. Extend it, or end it first.")
     }
     var subscription = Subscription()

@@ -4,17 +4,22 @@ import Base
 import Web
 
 public struct Withdrawal: StoredObject, Sendable {
+  public static let eventType = "subscription.withdrawn"
   /// Otherwise one could watch for free for ever. Support can still cancel and refund.
   private static let daysBetween: Int64 = 365
 
   private var lastDay = Day()
   private var firstDocument: Int64 = 1
+  /// The same for a subscription shortly before, whose credit may have paid for this one.
+  private var earlierDay: Day?, earlierDocument: Int64?
   private var usedDay: Day?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
     member("last_day", &lastDay)
     member("first_document", &firstDocument)
+    member("earlier_day", &earlierDay)
+    member("earlier_document", &earlierDocument)
     member("used_day", &usedDay)
   }
 
@@ -36,7 +41,16 @@ public struct Withdrawal: StoredObject, Sendable {
     var withdrawal = Withdrawal()
     withdrawal.lastDay = (subscription.state == .trial ? subscription.nextDay : books.today) + days
     withdrawal.firstDocument = Int64(books.documents.count) + 1
+    if lastDay(in: books) != nil, let earlier = books.standing.withdrawal?.oldest(on: books.today) {
+      withdrawal.earlierDay = earlier.lastDay
+      withdrawal.earlierDocument = earlier.document
+    }
     books.standing.withdrawal = withdrawal
+  }
+
+  private func oldest(on day: Day) -> (lastDay: Day, document: Int64) {
+    if let earlierDay, let earlierDocument, day <= earlierDay { return (earlierDay, earlierDocument) }
+    return (lastDay, firstDocument)
   }
 
   public static func exercise(in books: inout Books) throws(Problem) {
@@ -45,7 +59,7 @@ public struct Withdrawal: StoredObject, Sendable {
     guard var withdrawal = books.standing.withdrawal, lastDay(in: books) != nil else { throw .cannotWithdraw }
     withdrawal.usedDay = books.today
     books.standing.withdrawal = withdrawal
-    books.tell("subscription.withdrawn", "The customer withdrew from the contract.")
+    books.tell(eventType, "The customer withdrew from the contract.")
     if books.awaitsDebit {
       books.payments[books.payments.count - 1].mustRefund = true
       books.standing.mustEnd = "It was cancelled."
@@ -53,7 +67,15 @@ public struct Withdrawal: StoredObject, Sendable {
     } else {
       try books.endNow()
     }
-    for (place, payment) in zip(Int64(1)..., books.payments) where (payment.invoice ?? 0) >= withdrawal.firstDocument {
+    let first = withdrawal.oldest(on: books.today).document
+    // What credit has paid becomes credit again.
+    for (place, invoice) in zip(Int64(1)..., books.documents) where place >= first && invoice.sign > 0 {
+      guard !books.payments.contains(where: { $0.invoice == place }) else { continue }
+      let rest = books.uncredited(of: place).total
+      books.correct(place, by: rest, why: "Refund")
+      books.book("document \(books.documents.count)", in: invoice.currency, (.receivables, .credits, rest))
+    }
+    for (place, payment) in zip(Int64(1)..., books.payments) where (payment.invoice ?? 0) >= first {
       let amount = books.refundable(of: place)
       if amount > 0 { books.beginRefund(amount, of: place, why: "Refund") }
     }

@@ -38,7 +38,7 @@ public protocol ProviderRecords {
   func dispute(ofCharge id: String) async throws(ProviderFailure) -> ProviderDispute?
   /// Newest first.
   func page(of feed: ProviderFeed, sinceSeconds: Int64, after cursor: String?) async throws(ProviderFailure) -> FeedPage
-  func save(_ instruction: RenewalInstruction, of customer: String) async throws(ProviderFailure)
+  func save(_ instruction: RenewalInstruction, of account: UUID, customer: String) async throws(ProviderFailure)
   /// Lets one of the provider's own subscriptions end with its period.
   func takeOver(subscription id: String) async throws(ProviderFailure)
 }

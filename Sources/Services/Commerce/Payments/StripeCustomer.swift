@@ -5,8 +5,9 @@ import Ledger
 import Viewers
 
 struct StripeCustomer {
-  /// Metadata keys, of a customer and of a subscription.
+  /// Metadata keys: two of a customer, and one of a subscription.
   static let instructionKey = "marquee_renewal"
+  static let instructionAccountKey = "marquee_renewal_account"
   static let takeoverKey = "marquee_took_over"
 
   private let json: JSON
@@ -16,7 +17,9 @@ struct StripeCustomer {
   func read() throws(ProviderFailure) -> ProviderCustomer {
     var customer = ProviderCustomer()
     customer.account = json["metadata"]?["account"]?.string.flatMap { UUID($0) }
-    customer.instruction = json.metadata(Self.instructionKey)
+    if let account = UUID(json["metadata"]?[Self.instructionAccountKey]?.string ?? "") {
+      customer.instructions[account] = json.metadata(Self.instructionKey)
+    }
     customer.card = try Stripe.card(ofMethod: json["invoice_settings"]?["default_payment_method"])
     customer.hasBalance = (json["balance"]?.integer ?? 0) != 0
     for item in json["subscriptions"]?["data"]?.array ?? []
@@ -39,7 +42,7 @@ struct StripeCustomer {
       item["cancel_at_period_end"] == true || (item["cancel_at"]?.integer ?? .max) <= subscription.periodEndSeconds
     subscription.isTakenOver = item["metadata"]?[Self.takeoverKey] == "true"
     subscription.currency = (price["currency"]?.string ?? "").uppercased()
-    subscription.card = try Stripe.card(ofMethod: item["default_payment_method"])
+    subscription.card = try Stripe.card(ofMethod: method(of: item))
     subscription.isTaxAdded = isTaxAdded(item, line)
     subscription.obstacle = obstacle(item, line, subscription)
     guard subscription.obstacle == nil else { return subscription }
@@ -49,6 +52,10 @@ struct StripeCustomer {
     let discount = (try? coupon(of: item)?.amount("amount_off")) ?? Int64((Double(listed) * percent / 100).rounded())
     subscription.amount = Stripe.isoAmount(max(0, listed - discount), in: subscription.currency)
     return subscription
+  }
+
+  private func method(of item: JSON) -> JSON? {
+    [item, json["invoice_settings"] ?? .null].first { $0.has("default_payment_method") }?["default_payment_method"]
   }
 
   private func coupon(of item: JSON) -> JSON? { item["discount"]?["coupon"] ?? json["discount"]?["coupon"] }
@@ -61,8 +68,10 @@ struct StripeCustomer {
     }
   }
 
-  private func isTaxAdded(_ item: JSON, _ line: JSON) -> Bool {
-    if item["automatic_tax"]?["enabled"] == true { return line["price"]?["tax_behavior"] == "exclusive" }
+  private func isTaxAdded(_ item: JSON, _ line: JSON) -> Bool? {
+    if item["automatic_tax"]?["enabled"] == true {
+      return ["exclusive": true, "inclusive": false][line["price"]?["tax_behavior"]?.string ?? ""]
+    }
     let own = line["tax_rates"]?.array ?? []
     return (own.isEmpty ? item["default_tax_rates"]?.array ?? [] : own).contains { $0["inclusive"] == false }
   }
@@ -82,8 +91,9 @@ struct StripeCustomer {
       (item.has("schedule") || (item.has("cancel_at") && !read.isEnding), "has a scheduled change"),
       (item.has("pause_collection"), "has its payments paused"),
       (item["collection_method"] == "send_invoice", "is paid by invoice"),
-      (item.has("default_payment_method") && read.card == nil, "is not paid by card, Link or SEPA debit"),
-      (read.isTaxAdded && json.has("tax_exempt") && json["tax_exempt"] != "none", "is exempt from tax"),
+      (item.has("default_source") && !item.has("default_payment_method"), "is paid with its own legacy source"),
+      (method(of: item) != nil && read.card == nil, "is not paid by card, Link or SEPA debit"),
+      (read.isTaxAdded != false && json.has("tax_exempt") && json["tax_exempt"] != "none", "is exempt from tax"),
     ]
     return checks.first(where: \.applies)?.obstacle
   }

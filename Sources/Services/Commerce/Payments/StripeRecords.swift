@@ -43,8 +43,11 @@ struct StripeRecords: ProviderRecords {
     return method?["customer"]?.string == nil ? nil : try Stripe.card(ofMethod: method)
   }
 
-  func save(_ instruction: RenewalInstruction, of customer: String) async throws(ProviderFailure) {
-    let fields = [("metadata[\(StripeCustomer.instructionKey)]", instruction.json.text)]
+  func save(_ instruction: RenewalInstruction, of account: UUID, customer: String) async throws(ProviderFailure) {
+    let fields = [
+      ("metadata[\(StripeCustomer.instructionKey)]", instruction.json.text),
+      ("metadata[\(StripeCustomer.instructionAccountKey)]", "\(account)"),
+    ]
     _ = try existing(await client.ask(.post, "customers/\(customer.percentEncoded)", fields, bearing: [400, 404]))
   }
 

@@ -75,6 +75,8 @@ public struct SubscriptionSummary: Sendable {
   public var paidUntil: String?
   /// The payment provider's ID of the customer.
   public var customerID: String?
+  /// An imported price that does not follow the price book, such as `3.99` and `EUR`.
+  public var ownAmount: String?, ownCurrency: String?
 
   public init() {}
 }

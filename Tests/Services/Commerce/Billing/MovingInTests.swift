@@ -67,6 +67,25 @@ import World
     #expect(stripe.all("subscription").allSatisfy { $0["cancel_at_period_end"] == .null })
   }
 
+  @Test func aSubscriptionThatMayBeAnotherProductsOrIsUnpaidIsLeftRunning() throws {
+    let old = stripe.addSubscription(amount: 699, interval: "month", daysLeft: 5)
+    #expect(throws: Problem.self) { try take(old) { $0.isEnding = true } }
+    old["status"] = "past_due"
+    #expect(try take(old).nextCharge == nil && old["cancel_at_period_end"] == .null)
+    #expect(try bed.choose("basic").problem == "billed-elsewhere")
+  }
+
+  @Test func anotherFileDoesNotRaiseAnOwnPrice() throws {
+    #expect(throws: Problem.self) { try take(nil) { $0.amount = "69" } }
+    try take(nil) { $0.amount = "3.99" }
+    #expect(try take(nil) { $0.amount = "6.99" }.nextCharge?.amount == "EUR 3.99")
+    let sooner = try take(nil) {
+      $0.paidUntil = "2027-03-10"
+      $0.options.trustsFile = true
+    }
+    #expect(sooner.nextCharge?.amount == "EUR 3.99" && sooner.nextCharge?.day == "2027-03-11")
+  }
+
   @Test func nothingIsChargedBesideStripe() throws {
     let old = stripe.addSubscription(amount: 699, interval: "month", daysLeft: 5)
     try take(old)

@@ -43,6 +43,38 @@ import World
     try shop.check()
   }
 
+  @Test func noMoreIsChargedThanAReminderSaid() throws {
+    let shop = try StripeShop(trialDays: 14)
+    try shop.subscribe()
+    try shop.publish(monthly: 499)
+    try shop.pass(days: 8)
+    try shop.publish()
+    try shop.pass(days: 7)
+    #expect(shop.charges == [499])
+  }
+
+  @Test func aWithdrawalCoversTheCreditThatPaidAndNeedsNoStripe() throws {
+    let shop = try StripeShop()
+    try shop.subscribe("yearly")
+    try shop.bed.ask(.put, "/subscription/ending", #"{"when":"now"}"#)
+    try shop.subscribe()
+    shop.server.fault = { .requestLost }
+    #expect(try shop.bed.ask(.post, "/subscription/withdrawal").status == 200)
+    shop.server.fault = { nil }
+    try shop.check()
+    #expect(try shop.last("refund").number("amount") == 6900)
+  }
+
+  @Test func anOldRefundIsBookedWithoutAnEmail() throws {
+    let shop = try StripeShop()
+    try shop.subscribe("yearly")
+    shop.stripe.refund(100, of: try shop.last("charge"))
+    try shop.pass(days: 40)
+    try shop.compare()
+    try shop.check()
+    #expect(shop.emails(about: "refund").isEmpty)
+  }
+
   @Test func theEndOfAnOfferIsAnnounced() throws {
     let shop = try StripeShop()
     try shop.bed.staff(.post, "/billing/promotions", #"{"code":"HALF","percent":50,"months":2}"#)

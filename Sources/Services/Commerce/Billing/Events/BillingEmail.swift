@@ -20,7 +20,7 @@ struct BillingEmail {
     case "subscription.paused": t("Your {service} subscription is paused")
     case "subscription.ended": t("Your {service} subscription has ended")
     case "refund.succeeded": t("Your refund from {service}")
-    case "subscription.withdrawn": t("We have received your withdrawal from {service}")
+    case Withdrawal.eventType: t("We have received your withdrawal from {service}")
     case "card.removed" where event.renewal != nil: t("Please add a card for {service}")
     case ChargeNotice.trialStarted.rawValue: t("Your {service} trial has started")
     case ChargeNotice.trialEnding.rawValue: t("Your {service} trial ends soon")
@@ -65,7 +65,7 @@ struct BillingEmail {
     if ChargeNotice(rawValue: event.type) != nil { return nil }
     if let day = event.lastDay { return ending(lastDay: day) }
     if event.type == "card.removed" { return t("Your card can no longer be used. Add another to keep your plan.") }
-    if event.type == "subscription.withdrawn" {
+    if event.type == Withdrawal.eventType {
       return t("You withdrew from your contract on {0}. Your payments for it will be refunded.", "\(event.day)")
     }
     if t.language == "en" { return event.text }

@@ -20,17 +20,28 @@ struct AccountComparison {
     let charges = try await records.charges(of: customerID, after: count).filter { $0.account == id }
     let customer = try await records.customer(customerID)
     let lost = charges.filter { $0.payment > count }
-    if !lost.isEmpty || customer?.instruction?.isNewer(than: record.books) == true {
-      try await recover(lost, instruction: customer?.instruction, in: &record)
+    if !lost.isEmpty || customer?.instructions[id]?.isNewer(than: record.books) == true {
+      try await recover(lost, instruction: customer?.instructions[id], in: &record)
     }
     for charge in charges.reversed() { try await compare(charge, in: &record, records) }
     if let card = charges.lazy.compactMap(\.card).first {
       try await store.change(&record) { $0.books.refreshCard(card.id, to: card) }
     }
-    for rival in customer?.rivals(of: record.books) ?? [] where !rival.isEnding {
-      try await differences.raise(.rival(rival, of: id))
+    if count == 0, record.books.standing.isCardAtProvider == true, let imported = record.books.standing.card,
+      imported.id != customer?.card?.id, try await records.card(imported.id) == nil
+    {
+      // It was replaced since the import, so the customer's present one is looked up.
+      try await store.change(&record) { if $0.books.standing.card == imported { $0.books.standing.card = nil } }
     }
+    try await raiseRivals(of: customer, record)
     return customer
+  }
+
+  func raiseRivals(of customer: ProviderCustomer?, _ record: BillingRecord) async throws {
+    let isDue = record.books.nextRenewal.map { $0.day <= record.books.today } ?? false
+    for rival in customer?.rivals(of: record.books) ?? [] where rival.mayCharge || (isDue && !rival.isTakenOver) {
+      try await differences.raise(.rival(rival, of: record.id))
+    }
   }
 
   private func recover(_ lost: [ProviderTransaction], instruction: RenewalInstruction?, in record: inout BillingRecord)

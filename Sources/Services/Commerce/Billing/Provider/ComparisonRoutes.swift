@@ -80,7 +80,7 @@ struct ComparisonRoutes {
       else { throw request.json["is_other_product"].refused("This difference is not about a Stripe subscription.") }
       var record = try await store.read(account)
       try await store.change(&record) {
-        $0.books.standing.otherSubscriptions = ($0.books.standing.otherSubscriptions ?? []).filter { $0 != id } + [id]
+        ProviderSubscription.ignore(id, in: &$0.books)
       }
     }
     try await differences.resolve(difference)

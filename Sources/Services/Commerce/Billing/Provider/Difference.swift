@@ -9,6 +9,7 @@ public struct Difference: APIObject {
   public enum Kind: String, APIValue, CaseIterable, Sendable {
     case unmatched, credited, country
     case ledgerBehind = "ledger_behind"
+    case failedRefund = "failed_refund"
     case fullRefund = "full_refund"
     case fraudWarning = "fraud_warning"
     case stripeSubscription = "stripe_subscription"
@@ -91,8 +92,28 @@ extension Difference {
       remedy: "Cancel it at Stripe, or resolve this as being for another product.")
   }
 
+  /// Those that an account's own ledger shows.
+  static func all(in record: BillingRecord) -> [Difference] {
+    var found = record.books.documents.filter { $0.serial == nil }.compactMap { countryConflict(in: $0, of: record.id) }
+    // About ten minutes of attempts.
+    let isStuck = record.tasks.stalls > 6
+    for payment in record.books.payments {
+      for (index, refund) in payment.refunds.enumerated() where refund.amount > 0 {
+        let hasFailed = refund.state == .failed && record.books.standing.credit[payment.currency, default: 0] > 0
+        guard hasFailed || (isStuck && refund.state == .pending && refund.providerID == nil) else { continue }
+        found.append(
+          Difference(
+            .failedRefund, record.id, payment.providerID, occasion: "\(index) \(hasFailed)",
+            text: "A refund of \(Currency.text(refund.amount, in: payment.currency)) has not reached the customer.",
+            remedy: hasFailed
+              ? "It has become credit. Tell the customer." : "It is retried. The log has Stripe's reason."))
+      }
+    }
+    return found
+  }
+
   /// Nil unless there is evidence of the country, and all of it contradicts the invoice.
-  static func countryConflict(in invoice: Document, of account: UUID) -> Difference? {
+  private static func countryConflict(in invoice: Document, of account: UUID) -> Difference? {
     let evidence = [invoice.cardCountry, invoice.ipCountry].compactMap(\.self)
     guard invoice.sign > 0, let other = evidence.first, !evidence.contains(invoice.country) else { return nil }
     return Difference(

@@ -46,9 +46,10 @@ struct DifferenceTable {
       Self.key(difference))
   }
 
-  /// Money that the customer may be owed stays listed, as it stays in the ledger.
+  /// What may cost the customer money stays listed. Like the ledger, it names no person.
   func erase(_ account: UUID) async throws {
-    for difference in try await open(of: account) where ![.unmatched, .credited].contains(difference.kind) {
+    for difference in try await open(of: account)
+    where ![.unmatched, .credited, .failedRefund, .stripeSubscription].contains(difference.kind) {
       try await resolve(difference)
     }
   }

@@ -95,6 +95,7 @@ struct NoticeHandler {
       else { return }
       let now = try await provider.refund(refund.amount, of: payment, reference)
       try await store.change(&record) { $0.books.take(now, ofRefund: number, of: reference.payment) }
+      for difference in Difference.all(in: record) { try await comparison.differences.raise(difference) }
     }
   }
 

@@ -14,7 +14,7 @@ final class ProviderComparison {
     var sinceSeconds: Int64 = 0
     /// When the last complete pass began.
     var comparedSeconds: Int64?
-    /// Of an unfinished pass: when it began, its next page, and the `sinceSeconds` that it leads to.
+    /// When an unfinished pass began, its next page, and the `sinceSeconds` that it leads to.
     var beganSeconds: Int64 = 0
     var cursor: String?
     var nextSeconds: Int64 = 0

@@ -68,7 +68,7 @@ final class Reconciliation {
     var instruction: RenewalInstruction?
     if let customer = listed.lazy.compactMap(\.customerID).first, try await store.standing(of: id)?.instruction != nil {
       // The ledger's own may be older than these charges.
-      instruction = try await provider.records?.paced.customer(customer)?.instruction
+      instruction = try await provider.records?.paced.customer(customer)?.instructions[id]
     }
     var record = try await store.read(id)
     let recovery = ChargeRecovery(store: store, provider: provider, isDryRun: report.isDryRun)

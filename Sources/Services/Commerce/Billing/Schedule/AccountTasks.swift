@@ -46,11 +46,7 @@ struct AccountTasks {
     try await processor.mirror(record)
     let saved = try await saveInstruction(of: &record)
     let before = record
-    for document in record.books.documents where document.serial == nil {
-      if let conflict = Difference.countryConflict(in: document, of: record.id) {
-        try await processor.comparison.differences.raise(conflict)
-      }
-    }
+    for difference in Difference.all(in: record) { try await processor.comparison.differences.raise(difference) }
     let documents = try await numbering.collectOrQueue(record, knownCount: knownCount)
     let delivery = try await tell(of: record)
     var isForgotten = false
@@ -77,10 +73,12 @@ struct AccountTasks {
       return instruction.milliseconds
     }
     do {
-      if try await records.customer(id)?.instruction?.isNewer(than: record.books) == true {
+      let customer = try await records.customer(id)
+      try await processor.comparison.raiseRivals(of: customer, record)
+      if customer?.instructions[record.id]?.isNewer(than: record.books) == true {
         _ = try await processor.comparison.compare(&record, customerID: id)
       } else {
-        try await records.save(instruction, of: id)
+        try await records.save(instruction, of: record.id, customer: id)
       }
       return instruction.milliseconds
     } catch let failure as ProviderFailure {

@@ -52,9 +52,10 @@ struct SubscriptionImporter {
     var preview = SubscriptionImport(terms)
     var prepared = PreparedImport { try await apply(terms, to: record) }
     prepared.result = preview.apply(to: &books)
-    if terms.subscriptionToStop != nil, terms.givesPlan, books.standing.terms == nil {
+    let isPaying = books.standing.terms?.isFree == false && books.standing.subscription?.isGranted != true
+    if terms.subscriptionToStop != nil, !isPaying {
       throw Problem.badRequest(
-        "The account's subscription here has ended, but Stripe's still renews. Cancel it there, or pass --trust-file"
+        "The account's plan is free or has ended, but Stripe's still renews. Cancel it there, or pass --trust-file"
           + " if an earlier import was wrong.", pointer: "/stripe_customer")
     }
     prepared.nextCharge = books.nextCharge

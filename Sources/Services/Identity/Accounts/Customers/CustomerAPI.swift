@@ -17,6 +17,9 @@ public struct Customer: APIListItem {
   public var status: String?
   public var paidUntil: String?
   var stripeCustomer: String?
+  var amount: String?
+  var currency: String?
+  var interval: String?
   var details = AccountDetails()
 
   public mutating func list(_ field: inout APIFields) {
@@ -29,6 +32,9 @@ public struct Customer: APIListItem {
     field("status", &status, "Of the subscription: trial, active, ending, past_due, paused or cancelled.")
     field("paid_until", &paidUntil, "The last paid day, such as 2027-03-31.")
     field("stripe_customer", &stripeCustomer)
+    field("amount", &amount, "An imported price that does not follow the price book, such as 3.99.")
+    field("currency", &currency)
+    field("interval", &interval)
     details.list(&field)
   }
 }

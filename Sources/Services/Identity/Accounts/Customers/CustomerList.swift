@@ -16,7 +16,7 @@ struct CustomerList {
   private static let scannedRows = 2000
   private static let columns = [
     "email", "country", "language", "plan", "status", "paid_until", "stripe_customer", "user_id", "created_at",
-    "terms_version", "privacy_version",
+    "terms_version", "privacy_version", "amount", "currency", "interval",
   ]
 
   let available: AvailableSession
@@ -56,7 +56,9 @@ struct CustomerList {
       customer.createdMilliseconds.map { CivilTime.timestampText(milliseconds: $0, separator: "T") },
     ]
     let accepted = customer.details.accepted ?? [:]
-    return CSVWriter.row(texts.map(\.apiJSON) + [accepted["terms"].apiJSON, accepted["privacy"].apiJSON])
+    let price = [customer.amount, customer.currency, customer.interval]
+    return CSVWriter.row(
+      texts.map(\.apiJSON) + [accepted["terms"].apiJSON, accepted["privacy"].apiJSON] + price.map(\.apiJSON))
   }
 
   private func page(_ query: RequestValue, limit: Int) async throws -> APIPage<Customer> {
@@ -100,6 +102,9 @@ struct CustomerList {
     customer.status = subscription.isEnding && subscription.state != "cancelled" ? "ending" : subscription.state
     customer.paidUntil = subscription.paidUntil
     customer.stripeCustomer = subscription.customerID
+    customer.amount = subscription.ownAmount
+    customer.currency = subscription.ownCurrency
+    if customer.amount != nil { customer.interval = subscription.terms.interval.rawValue }
     return customer
   }
 }
