@@ -1,5 +1,5 @@
 // Two nodes' billing services over one query engine and a simulated Stripe. There is no replication, so that years
-// take a second; the workload `billing` covers the store's faults.
+// take seconds; the workload `billing` covers the store's faults.
 
 import Access
 import Base
@@ -58,6 +58,8 @@ final class BillingSite {
   let clocks: [NodeClock]
   private(set) var services: [BillingService] = []
   private var dispatchers: [Dispatcher] = []
+  /// Nil after anything has run.
+  private var dueMilliseconds: Int64?
   private let tokens = BearerTokens(secret: secret)
 
   var stripe: StripeAccount { server.account }
@@ -113,17 +115,35 @@ final class BillingSite {
       loop.clock.wallMicroseconds += (loop.clock.now - before).wholeNanoseconds / 1000
       loop.drain()
     }
+    dueMilliseconds = nil
     store.replica.reads = []
     store.replica.writes = []
     return try outcome.get()
   }
 
+  /// Whether the schedule would find an account.
+  var isAnyAccountDue: Bool {
+    let select = "SELECT body FROM marquee_strong.billing WHERE kind = 'tasks' ALLOW FILTERING"
+    if dueMilliseconds == nil {
+      dueMilliseconds = store.rows(select).compactMap { try? JSON(parsing: $0)["due_ms"]?.integer }.min() ?? .max
+    }
+    return dueMilliseconds.map { $0 <= loop.clock.wallMilliseconds } ?? true
+  }
+
+  /// A day on which no other job has anything to do.
+  func idle() throws {
+    guard let job = services[0].jobs.first(where: { $0.name == "billing_pause" }) else { return }
+    let due = dueMilliseconds
+    try wait { try await JobRound(spawner: self.loop.world.spawner) { _ in true }.run(job) }
+    dueMilliseconds = due
+  }
+
   /// One round of every job on both nodes, at the same time as these webhooks. A round that fails is made up for.
-  func work(delivering events: [JSON]) throws {
+  func work(delivering events: [JSON], compares: Bool) throws {
     let spawner = loop.world.spawner
     var bodies: [() async -> Void] = []
     for (node, service) in services.enumerated() {
-      for job in service.jobs {
+      for job in service.jobs where job.name != "billing_comparison" || (compares && node == 0) {
         bodies.append { try? await JobRound(spawner: spawner) { _ in node == 0 }.run(job) }
       }
     }

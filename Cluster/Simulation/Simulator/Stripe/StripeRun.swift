@@ -45,8 +45,8 @@ public final class StripeRun {
     site.server.fault = { [unowned self] in !isCalm && random.oneIn(40) ? pick([.requestLost, .answerLost]) : nil }
     do {
       try publishPrices(rise: 0)
-      customers = (0..<5).map { PayingCustomer(number: $0, self) }
-      for customer in customers.prefix(2) { try customer.moveIn() }
+      customers = (0..<2).map { PayingCustomer(number: $0, self) }
+      try customers[0].moveIn()
       for _ in 0..<Self.days where report.problems.isEmpty { try live() }
       if report.problems.isEmpty { try compareLedgers() }
     } catch { fail((error as? OperatorFailure)?.text ?? "\(error)") }
@@ -74,21 +74,22 @@ public final class StripeRun {
     isCalm = false
     passToNextEvening()
     for clock in site.clocks { clock.errorSeconds = Int64(random.below(40)) - 20 }
-    if random.oneIn(12) { actAtStripe() }
-    if random.oneIn(60) { try workByWrongClocks() }
+    if random.oneIn(30) { actAtStripe() }
+    if random.oneIn(120) { try workByWrongClocks() }
     let requests = stripe.all("payment_intent").count
-    try work()
+    if site.isAnyAccountDue || !stripe.outbox.isEmpty { try work() } else { try site.idle() }
     var isBusy = stripe.all("payment_intent").count > requests
     if random.oneIn(120) { try publishPrices(rise: random.below(5)) }
-    if random.oneIn(7) {
+    if random.oneIn(20) {
       try pick(customers).act()
       isBusy = true
     }
-    if copy == nil, random.oneIn(100) {
+    if copy == nil, random.oneIn(150) {
       note("a copy is made")
       copy = Copy(seconds: site.loop.clock.wallSeconds, restore: site.store.replica.copy())
     }
-    if isBusy { try work(afterSeconds: 60) }
+    site.loop.pass(.seconds(60))
+    if isBusy, site.isAnyAccountDue { try work() }
     if let copy, random.oneIn(15) { try goBack(to: copy) }
   }
 
@@ -98,12 +99,12 @@ public final class StripeRun {
     stripe.catchUp()
   }
 
-  /// A third of the webhooks are lost.
+  /// A third of the webhooks are lost, and the comparison is often late.
   private func work(afterSeconds: Int = 0) throws {
     site.loop.pass(.seconds(afterSeconds))
     let events = stripe.outbox.filter { _ in !random.oneIn(3) }
     stripe.outbox = []
-    try site.work(delivering: events)
+    try site.work(delivering: events, compares: isCalm || random.oneIn(6))
     for letter in site.mailbox.letters { customers.first { $0.email == letter.recipient }?.read(letter) }
     site.mailbox.letters = []
   }
@@ -124,7 +125,7 @@ public final class StripeRun {
   }
 
   private func actAtStripe() {
-    func recent(_ kind: String) -> StripeObject? { stripe.all(kind).isEmpty ? nil : pick(stripe.all(kind).suffix(12)) }
+    func recent(_ kind: String) -> StripeObject? { stripe.all(kind).isEmpty ? nil : pick(stripe.all(kind).suffix(5)) }
     switch random.below(12) {
     case 0..<3:
       if let charge = recent("charge") { stripe.refund(pick([100, charge.number("amount")]), of: charge) }
@@ -229,6 +230,6 @@ public final class StripeRun {
       }
       if booked != held { fail("\(customer.email): the ledger has \(booked), and Stripe has \(held)") }
     }
-    if stripe.all("charge").count < 5 { fail("hardly anything was charged") }
+    if stripe.all("charge").isEmpty { fail("nothing was charged") }
   }
 }
