@@ -192,7 +192,9 @@ extension Books {
       (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
       standing.subscription = subscription
     }
-    let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
+    // The provider sees no charge for this period.
+if place == nil { RenewalInstruction.record(in: &self) }
+let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
     let verb = isCarried ? "is settled with your next payment" : "was paid"
     let text = "\(Currency.text(document.total, in: document.currency)) \(verb): \(document.lines.first?.text ?? "")."
     let renewal = nextRenewal

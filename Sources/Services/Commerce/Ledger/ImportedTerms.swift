@@ -42,6 +42,9 @@ public struct ImportedTerms {
     guard let market = prices.market(country, atMilliseconds: nowMilliseconds), !market.onSale.isEmpty else {
       throw .badRequest("No plan is on sale in \(country). Add that country to the price book.", pointer: "/country")
     }
+    if market.regions[country] != nil {
+      warnings.append("The customer has no state or province, and renews with the tax of \(country) until they name one.")
+    }
     if let live { try takePrice(of: live, market) }
     listing = try priced(in: market, isTaxAdded: live?.isTaxAdded)
     guard listing?.plan.terms.isFree == false else { return }

@@ -178,12 +178,14 @@ public struct Standing: StoredObject, Sendable {
   public var customerWithSavedCard: String? { isCardAtProvider == true && card == nil && !isErased ? customerID : nil }
 
   public var summary: SubscriptionSummary? {
-    guard let subscription else { return nil }
     var summary = SubscriptionSummary()
+    summary.terms = PlanTerms(.basic)
+    summary.customerID = customerID
+    // An imported customer without a plan has no state.
+    guard let subscription else { return isCardAtProvider == true ? summary : nil }
     summary.terms = subscription.terms
     summary.state = subscription.state.rawValue
     summary.isEnding = subscription.isEnding
-    summary.customerID = customerID
     if let price = subscription.price, price.isFixed == true {
       summary.ownAmount = Currency.decimal(price.amount, in: price.currency)
       summary.ownCurrency = price.currency

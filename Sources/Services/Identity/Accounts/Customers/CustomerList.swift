@@ -97,11 +97,12 @@ struct CustomerList {
       createdMilliseconds: try user.createdAtMilliseconds, plan: try user.subscription,
       details: try await personalData.details(of: userID))
     guard let subscription = try await seller?.subscription(of: userID) else { return customer }
+    customer.stripeCustomer = subscription.customerID
+    guard !subscription.state.isEmpty else { return customer }
     customer.plan = subscription.terms.id
     customer.planName = subscription.terms.name
     customer.status = subscription.isEnding && subscription.state != "cancelled" ? "ending" : subscription.state
     customer.paidUntil = subscription.paidUntil
-    customer.stripeCustomer = subscription.customerID
     customer.amount = subscription.ownAmount
     customer.currency = subscription.ownCurrency
     if customer.amount != nil { customer.interval = subscription.terms.interval.rawValue }

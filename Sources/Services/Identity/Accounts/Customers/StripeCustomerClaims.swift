@@ -25,7 +25,7 @@ struct StripeCustomerClaims {
     let owner = try await addresses.owner(of: digest)
     guard owner != userID else { return nil }
     if let owner, let other = try await seller.subscription(of: owner), other.customerID == customerID,
-      other.state != "cancelled"
+      !["", "cancelled"].contains(other.state)
     {
       throw Problem.badRequest(
         "It was imported with another email address, and would pay twice. Use that address in this row."

@@ -80,6 +80,6 @@ struct EmailComposer {
   }
 
   private func isSubscribed(_ userID: UUID) async throws -> Bool {
-    try await seller?.subscription(of: userID).map { $0.state != "cancelled" } ?? false
+    try await seller?.subscription(of: userID).map { !["", "cancelled"].contains($0.state) } ?? false
   }
 }
