@@ -6,6 +6,7 @@ import Billing
 import CLI
 import Connect
 import Ledger
+import LocalSystem
 import Web
 import World
 
@@ -190,6 +191,9 @@ private struct Customer {
     }
     if kind == .refund, arguments.has("--additional") { body.isAdditional = true }
     return try send(body) { after in
+      let refund = after.payments[place: body.payment.map { Int64($0) }].flatMap { Payment($0) }?.refunds.last
+      if refund?.state == .pending { return "the provider has not completed the refund yet; it is retried" }
+      if refund?.state == .failed { return "the provider could not refund it, so it has become credit" }
       guard after.refundable[place: body.payment.map { Int64($0) }] == 0, let renewal = after.renewal else {
         return nil
       }
@@ -208,7 +212,14 @@ private struct Customer {
 
   /// - Parameter note: says what follows from it, given the account afterwards.
   private func send(_ body: AdjustmentRequest, note: (CustomerBilling) -> String?) throws -> CommandResult {
-    let answer = try ask(.post, "/adjustments", body)
+    let answer: JSON
+    do { answer = try ask(.post, "/adjustments", body) } catch let failure as CommandFailure
+      where failure.problem == nil
+    {
+      throw CommandFailure(
+        "\(failure); it may have been made, so check `marquee billing show` before you repeat it",
+        status: failure.status)
+    }
     let numbered = NumberedAdjustment(answer) ?? NumberedAdjustment()
     let made = numbered.adjustment
     let number = numbered.number

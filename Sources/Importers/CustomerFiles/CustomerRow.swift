@@ -65,6 +65,9 @@ struct CustomerRow {
     } else if Self.renewing.contains(status) || Self.ending.contains(status) {
       values[.paidUntil] = try paidUntil(dateOrder)
       values[.amount] = try amount()
+      if texts[.amount] == nil, texts[.currency] != nil || texts[.interval] != nil {
+        warnings.add("The row has no amount, so Stripe or the price book decides it.", line: line)
+      }
       values[.currency] = texts[.currency]?.uppercased()
       values[.interval] = try interval()
       if values[.plan] == nil, values[.stripeCustomer] == nil, (values[.amount] ?? "0") != "0" {

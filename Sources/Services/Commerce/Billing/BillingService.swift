@@ -118,6 +118,8 @@ public final class BillingService: Service {
     }
     if options.post == nil {
       add("customers get no notice before a trial ends, a year renews or a price rises", remedy: "set mail.url")
+    } else if options.post?.site.isEmpty == true {
+      add("emails have no link that cancels", remedy: "set listen.public_url or mail.site")
     }
     if !comparison.status.differences.isEmpty {
       add("some payments need a decision", remedy: "run `marquee billing differences`")

@@ -17,6 +17,8 @@ public struct ImportedTerms {
   private(set) var otherSubscriptions: [String] = []
   /// The Stripe subscription that must not renew again.
   public private(set) var subscriptionToStop: String?
+  /// The Stripe subscription that is left running, because it is not paid up.
+  public private(set) var unpaidSubscription: ProviderSubscription?
   public private(set) var warnings: [String] = []
 
   public var hasOwnPrice: Bool { listing?.isOwnPrice == true }
@@ -29,7 +31,10 @@ public struct ImportedTerms {
     let live = try Self.subscription(of: customer, named: row.subscriptionID)
     otherSubscriptions = customer?.subscriptions.map(\.id).filter { $0 != live?.id } ?? []
     card = live?.card ?? customer?.card
+    // A takeover makes an export say cancelled, but not refunded or ended.
+    if live?.isTakenOver == true, live?.isEnding == true, row.isEnding, row.plan == nil { return }
     if let live { try takeState(of: live) }
+    if live?.isPaid == false { unpaidSubscription = live }
     guard live?.isPaid ?? (row.plan != nil && (!row.isEnding || row.paidUntil != nil)) else {
       if row.customerID != nil, !row.isEnding {
         warnings.append("The row has a Stripe customer, but no plan and no live subscription. It gets no plan.")
@@ -43,12 +48,15 @@ public struct ImportedTerms {
       throw .badRequest("No plan is on sale in \(country). Add that country to the price book.", pointer: "/country")
     }
     if market.regions[country] != nil {
-      warnings.append("The customer has no state or province, and renews with the tax of \(country) until they name one.")
+      warnings.append(
+        "The customer has no state or province, and renews with the tax of \(country) until they name one.")
     }
     if let live { try takePrice(of: live, market) }
     listing = try priced(in: market, isTaxAdded: live?.isTaxAdded)
     guard listing?.plan.terms.isFree == false else { return }
-    renewalDay = try Self.lastDay(row.paidUntil, today: Day(atMilliseconds: nowMilliseconds, in: market.zone)) + 1
+    let today = Day(atMilliseconds: nowMilliseconds, in: market.zone)
+    renewalDay = try Self.lastDay(row.paidUntil, today: today) + 1
+    if renewalDay == today, !row.isEnding { warnings.append("It renews today, so the customer gets no notice first.") }
     guard row.customerID != nil, !row.isEnding else { return }
     try checkPayment(of: customer)
     if row.options.stopsStripe, live == nil {
@@ -74,8 +82,8 @@ public struct ImportedTerms {
   private mutating func takeState(of live: ProviderSubscription) throws(Problem) {
     guard live.isPaid else {
       warnings.append(
-        "The subscription is not paid up at Stripe, which goes on collecting. The account gets no plan. Import the"
-          + " row again once it is paid.")
+        "The subscription is not paid up at Stripe, which goes on collecting. The account gets no plan. Import a"
+          + " new export once it is paid.")
       row.isEnding = true
       return
     }

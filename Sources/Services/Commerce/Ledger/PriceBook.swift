@@ -260,22 +260,10 @@ extension RequestValue {
     return day
   }
 
-  /// The part of an ISO 3166-2 code that follows the country.
-  public func region() throws(Problem) -> String {
-    guard let code = json.string?.uppercased(), Self.isRegion(code[...]) else {
-      throw refused("Expected the code of a state or province, such as NY.")
-    }
-    return code
-  }
-
-  private static func isRegion(_ code: Substring) -> Bool {
-    (1...3).contains(code.count) && code.allSatisfy { $0.isASCII && ($0.isUppercase || $0.isNumber) }
-  }
-
   fileprivate func place() throws(Problem) -> String {
     let parts = try text().split(separator: "-", omittingEmptySubsequences: false)
     guard parts.count == 2 else { return try country() }
-    guard Countries.codes.contains(String(parts[0])), Self.isRegion(parts[1]) else {
+    guard Regions.isValid(String(parts[1]), in: String(parts[0])) else {
       throw refused("Expected a country or a region of ISO 3166, such as US or US-NY.")
     }
     return try text()

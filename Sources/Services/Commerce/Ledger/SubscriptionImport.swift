@@ -113,6 +113,8 @@ public struct SubscriptionImport {
     let until = end(in: books)
     let isEnding = row.isEnding || until < books.today || (resumes && !isTrusted)
     start(listing, until: until, isEnding: isEnding, event: "subscription.extended", in: &books)
+    // An invitation may have stated other terms.
+    if isDearer || isSooner { ChargeNotice.renewal.issue(in: &books) }
     return true
   }
 

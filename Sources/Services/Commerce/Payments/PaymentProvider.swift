@@ -7,6 +7,7 @@ import Web
 /// Nobody can say what the provider has done; it is asked again later.
 public struct ProviderFailure: Error, ProblemConvertible, CustomStringConvertible {
   public var description: String
+  var isRateLimit = false
 
   public init(_ description: String) { self.description = description }
 

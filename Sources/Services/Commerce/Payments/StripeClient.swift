@@ -62,12 +62,14 @@ final class StripeClient {
       throw ProviderFailure("\(error)")
     }
     silences = 0
-    if answer.status == 429 { paceUntil = max(paceUntil, clock.now + .seconds(2)) }
+    if answer.status == 429 { paceUntil = max(paceUntil, clock.now + .seconds(1)) }
     let json = try? JSON(parsing: answer.body)
     guard let json, answer.isSuccess || statuses.contains(answer.status) && json["error"] != nil else {
       // What it says of a wrong key has a part of the key in it.
       let why = answer.status == 401 ? "" : json?["error"]?["message"]?.string?.prefix(200) ?? ""
-      throw ProviderFailure("\(path) returned HTTP \(answer.status) \(why)")
+      var failure = ProviderFailure("\(path) returned HTTP \(answer.status) \(why)")
+      failure.isRateLimit = answer.status == 429
+      throw failure
     }
     return json
   }

@@ -4,6 +4,7 @@
 import Base
 import HTTP
 import Ledger
+import World
 
 /// Loop-bound.
 struct StripeRecords: ProviderRecords {
@@ -48,13 +49,12 @@ struct StripeRecords: ProviderRecords {
       ("metadata[\(StripeCustomer.instructionKey)]", instruction.json.text),
       ("metadata[\(StripeCustomer.instructionAccountKey)]", "\(account)"),
     ]
-    _ = try existing(await client.ask(.post, "customers/\(customer.percentEncoded)", fields, bearing: [400, 404]))
+    _ = try existing(await ask(.post, "customers/\(customer.percentEncoded)", fields, bearing: [400, 404]))
   }
 
   func takeOver(subscription id: String) async throws(ProviderFailure) {
-    if isPaced { try await client.waitForTurn() }
     let fields = [("cancel_at_period_end", "true"), ("metadata[\(StripeCustomer.takeoverKey)]", "true")]
-    _ = try await client.ask(.post, "subscriptions/\(id.percentEncoded)", fields)
+    _ = try await ask(.post, "subscriptions/\(id.percentEncoded)", fields)
   }
 
   // MARK: Charges, refunds and disputes
@@ -159,8 +159,21 @@ struct StripeRecords: ProviderRecords {
   }
 
   private func object(_ path: String, _ fields: Fields = []) async throws(ProviderFailure) -> JSON? {
-    if isPaced { try await client.waitForTurn() }
-    return try existing(await client.ask(.get, path, fields, bearing: [400, 404]))
+    try existing(await ask(.get, path, fields, bearing: [400, 404]))
+  }
+
+  /// Bulk work repeats a request that has met the rate limit.
+  private func ask(_ method: FetchMethod, _ path: String, _ fields: Fields, bearing statuses: [Int] = [])
+    async throws(ProviderFailure) -> JSON
+  {
+    var retries = isPaced ? 3 : 0
+    while true {
+      if isPaced { try await client.waitForTurn() }
+      do { return try await client.ask(method, path, fields, bearing: statuses) } catch {
+        guard error.isRateLimit, retries > 0 else { throw error }
+        retries -= 1
+      }
+    }
   }
 
   private func existing(_ answer: JSON) throws(ProviderFailure) -> JSON? {

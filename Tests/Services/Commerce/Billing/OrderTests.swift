@@ -45,6 +45,7 @@ import World
     let shop = try StripeShop()
     let bed = shop.bed
     #expect(try shop.subscribe(country: "US").problem == "no-region")
+    #expect(try bed.ask(.put, "/details", #"{"region":"ZZ"}"#).status == 400)
     try bed.ask(.put, "/details", #"{"region":"ny","name":"<b>Ada"}"#)
     try shop.subscribe(country: "US")
     try bed.ask(.put, "/details", #"{"name":"Later"}"#)

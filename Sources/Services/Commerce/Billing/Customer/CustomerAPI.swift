@@ -77,7 +77,7 @@ struct BillingDetails: APIObject {
   mutating func list(_ field: inout APIFields) {
     buyer.list(&field)
     field("region", &region, "The state or province, such as NY. If it is absent, it stays as it is.") {
-      try $0.region()
+      try $0.text(maxBytes: 6)
     }
   }
 }

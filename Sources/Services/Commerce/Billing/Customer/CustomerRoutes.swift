@@ -44,13 +44,13 @@ struct CustomerRoutes {
       change(
         .put, "/subscription/ending", "cancelSubscription",
         "Cancels the subscription or undoes a cancellation. Cancelling immediately credits the unused days.",
-        .request(Cancellation.self), worksWhilePaused: true
+        .request(Cancellation.self), worksWhilePaused: true, needsCard: false
       ) { request, record in
         try await Cancellation(request: request.json).apply(to: &record, processor)
       },
       change(
         .post, "/subscription/withdrawal", "withdrawFromSubscription",
-        "Ends a new subscription now and refunds its payments, up to the day withdrawal_until.", .none
+        "Ends a new subscription now and refunds its payments, up to the day withdrawal_until.", .none, needsCard: false
       ) { _, record in
         try await processor.act(on: &record, isSettledFirst: false) { try Withdrawal.exercise(in: &$0) }
       },
@@ -107,7 +107,8 @@ struct CustomerRoutes {
 
   private func change(
     _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: RouteBody,
-    worksWhilePaused: Bool = false, _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
+    worksWhilePaused: Bool = false, needsCard: Bool = true,
+    _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
   ) -> Route {
     Route(
       method, Self.root + path, access: .account, operation: operation, summary: summary, body: body,
@@ -124,8 +125,7 @@ struct CustomerRoutes {
       var record = try await self.own(request)
       if !worksWhilePaused { try record.restore.requireRunning() }
       let before = record.books.payments.count
-      // While the provider is away one can still cancel.
-      do { try await processor.takeCard(&record) } catch let failure as ProviderFailure {
+      do { if needsCard { try await processor.takeCard(&record) } } catch let failure as ProviderFailure {
         processor.metrics.report(failure, of: record.id)
       }
       try await handle(request, &record)
@@ -196,7 +196,12 @@ struct CustomerRoutes {
     let details = try BillingDetails(request: request.json)
     try FeatureGate.taxDetails.require(for: "Billing details", at: store.level)
     var record = try await own(request)
-    if let region = details.region {
+    if let typed = details.region {
+      let country = record.books.standing.country ?? ""
+      let region = String(typed.uppercased().trimmingPrefix("\(country)-"))
+      guard Regions.isValid(region, in: country) else {
+        throw request.json["region"].refused("Expected the code of a state or province of \(country), as NY is of US.")
+      }
       try await processor.act(on: &record) { books in
         if books.standing.region != region { try books.countWish() }
         books.standing.region = region

@@ -89,7 +89,7 @@ extension Difference {
     Difference(
       .stripeSubscription, account, subscription.id, occasion: "\(subscription.periodEndSeconds)",
       text: "Stripe still bills a subscription of this customer, so Marquee does not charge them.",
-      remedy: "Cancel it at Stripe, or resolve this as being for another product.")
+      remedy: "Import it with --stop-stripe, cancel it at Stripe, or resolve this as being for another product.")
   }
 
   /// Those that an account's own ledger shows.

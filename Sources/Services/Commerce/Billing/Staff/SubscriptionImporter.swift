@@ -72,6 +72,9 @@ struct SubscriptionImporter {
       result = change.apply(to: &$0.books)
     }
     try await processor.mirror(record)
+    if let unpaid = terms.unpaidSubscription {
+      try await processor.comparison.differences.raise(.rival(unpaid, of: record.id))
+    }
     // Last: until it is stopped, Marquee holds its own charges back.
     if let id = terms.subscriptionToStop {
       do { try await records?.takeOver(subscription: id) } catch { throw problem(error, record.id) }
