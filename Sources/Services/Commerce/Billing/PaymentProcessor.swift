@@ -81,12 +81,14 @@ struct PaymentProcessor {
   ) async throws -> Bool {
     var customerID: String?
     var isWithdrawal = false
+    var expectedAmount: Int64 = 0
     let hasChanged = try await store.change(&record) {
       var books = $0.books
       try decide(&books)
       let mustAsk = provider.records != nil && !$0.restore.isPaused && books.commits(moreThan: $0.books)
       customerID = mustAsk ? books.standing.customerID : nil
       isWithdrawal = books.newEvents.contains { $0.type == Withdrawal.eventType }
+      expectedAmount = books.purchase(since: $0.books)?.amount ?? 0
       if customerID == nil { $0.books = books }
     }
     guard let customerID else { return hasChanged }
@@ -99,6 +101,12 @@ struct PaymentProcessor {
     try await store.change(&record) {
       var books = $0.books
       try decide(&books)
+      // The comparison may have taken credit back, or ended the subscription.
+      if let purchase = books.purchase(since: $0.books),
+        purchase.amount > expectedAmount || books.standing.mustEnd != nil
+      {
+        throw Problem.priceChanged
+      }
       if books.bills(moreThan: $0.books), let rival = customer?.rivals(of: $0.books).first {
         return try beside(&$0.books, rival)
       }
@@ -197,6 +205,10 @@ struct PaymentProcessor {
 extension Books {
   fileprivate func bills(moreThan before: Books) -> Bool {
     payments.count > before.payments.count || documents.dropFirst(before.documents.count).contains { $0.sign > 0 }
+  }
+
+  fileprivate func purchase(since before: Books) -> Payment? {
+    payments.dropFirst(before.payments.count).first { $0.returnURL != nil }
   }
 
   fileprivate func commits(moreThan before: Books) -> Bool {

@@ -193,8 +193,8 @@ extension Books {
       standing.subscription = subscription
     }
     // The provider sees no charge for this period.
-if place == nil { RenewalInstruction.record(in: &self) }
-let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
+    if place == nil { RenewalInstruction.record(in: &self) }
+    let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
     let verb = isCarried ? "is settled with your next payment" : "was paid"
     let text = "\(Currency.text(document.total, in: document.currency)) \(verb): \(document.lines.first?.text ?? "")."
     let renewal = nextRenewal
@@ -371,6 +371,8 @@ let isCarried = place == nil && standing.credit[document.currency, default: 0] <
     book("payment \(place)", in: payment.currency, (.credits, .disputes, more))
     // The credit was spent. Only the customer can agree to pay that debt, with their next order.
     let reserved = payments[place: pending]?.fromCredit ?? 0
-    if standing.credit[payment.currency, default: 0] < reserved { standing.mustEnd = "Its payment was charged back." }
+    if standing.credit[payment.currency, default: 0] < reserved, standing.subscription?.state != .cancelled {
+      standing.mustEnd = "Its payment was charged back."
+    }
   }
 }

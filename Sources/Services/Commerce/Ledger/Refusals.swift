@@ -25,7 +25,7 @@ extension Problem {
   static let pastDue = Problem(
     409, "past-due", "An invoice is past due", "Pay it first: POST /api/v1/billing/payments.")
   static let notSubscribed = Problem(409, "not-subscribed", "The account has no active subscription")
-  static let priceChanged = Problem(
+  public static let priceChanged = Problem(
     409, "price-changed", "The price has changed", "Get the current offer with GET /api/v1/billing.")
   static let cannotWithdraw = Problem(
     409, "withdrawal", "The account cannot withdraw",

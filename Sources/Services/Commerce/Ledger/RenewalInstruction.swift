@@ -10,6 +10,9 @@ public struct RenewalInstruction: StoredObject, Sendable {
   private var planID: String?
   /// It must not renew before this day.
   private var day: Day?
+  private var price: AgreedPrice?
+  /// True if the days before `day` had not been paid yet.
+  private var isUnpaid: Bool?
 
   public var renews: Bool { planID != nil }
 
@@ -18,6 +21,8 @@ public struct RenewalInstruction: StoredObject, Sendable {
     member("at_ms", &milliseconds)
     member("plan_id", &planID)
     member("day", &day)
+    member("price", &price)
+    member("is_unpaid", &isUnpaid)
   }
 
   static func record(in books: inout Books) {
@@ -26,6 +31,8 @@ public struct RenewalInstruction: StoredObject, Sendable {
     instruction.milliseconds = max(books.nowMilliseconds, (books.standing.instruction?.milliseconds ?? 0) + 1)
     if subscription.state != .cancelled, !subscription.isEnding, books.standing.mustEnd == nil {
       instruction.planID = (subscription.nextTerms ?? subscription.terms).id
+      instruction.price = subscription.nextPrice ?? subscription.price
+      if subscription.isUnpaid { instruction.isUnpaid = true }
       instruction.day = subscription.nextDay.adding(months: subscription.pauseMonths, onDay: subscription.anchor)
     }
     books.standing.instruction = instruction
@@ -52,7 +59,14 @@ public struct RenewalInstruction: StoredObject, Sendable {
     if let planID, let day, let terms = books.listing(of: planID, on: day)?.plan.terms {
       if planID != (subscription.nextTerms ?? subscription.terms).id {
         subscription.nextTerms = planID == subscription.terms.id ? nil : terms
-        subscription.nextPrice = nil
+        subscription.nextPrice = price
+      }
+      if subscription.state == .pastDue, books.pending == nil, isUnpaid == nil, day > subscription.from {
+        // It was settled without a charge.
+        books.waiveUnpaid()
+        subscription.state = .active
+        subscription.isUnpaid = false
+        subscription.nextDay = subscription.until
       }
       let planned = subscription.nextDay.adding(months: subscription.pauseMonths, onDay: subscription.anchor)
       if day > planned, !subscription.isUnpaid {
