@@ -14,6 +14,7 @@ FILES = {
         per_shot playready quick_first sandbox sources studio_video tracks
     """,
     "web": """
+        billing_pages
         branding browser_support console desk devices downloads edge_failover edge_fleet edges engine_drivers
         long_outages native_players pages players proxy proxy_outages proxy_pages proxy_rules sick_nodes site
         storefront television
