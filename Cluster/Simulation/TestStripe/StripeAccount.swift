@@ -61,7 +61,9 @@ public final class StripeAccount {
 
   public func announce(_ type: String, _ object: StripeObject, previous: JSON = .null) {
     let data = JSON.object(["object": object.json, "previous_attributes": previous])
-    outbox.append(add("event", ["type": .string(type), "data": data]).json)
+    let event = add("event", ["type": .string(type), "data": data])
+    // The manual does not have operators subscribe to it.
+    if type != "customer.updated" { outbox.append(event.json) }
   }
 
   // MARK: Payment methods

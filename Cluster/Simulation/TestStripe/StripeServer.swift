@@ -132,6 +132,7 @@ public final class StripeServer: Fetch, FetchTransfer {
       if call["cancel_at_period_end"] == "true" { object["cancel_at_period_end"] = true }
       let kept = (object["metadata"].members ?? []).filter { !call.metadata.map(\.key).contains($0.key) }
       object["metadata"] = .object(kept + call.metadata)
+      if kind == "customer", call.method == .post { account.announce("customer.updated", object) }
     }
     return object.json
   }

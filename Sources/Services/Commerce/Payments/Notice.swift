@@ -1,6 +1,7 @@
 // What one of the provider's events is about, whether it came by webhook or from a list.
 
 import Base
+import Ledger
 import Web
 
 public enum Notice: Equatable, Sendable {
@@ -14,6 +15,8 @@ public enum Notice: Equatable, Sendable {
   case dispute(id: String)
   case fraudWarning(chargeID: String)
   case card(id: String, customer: String)
+  /// A decision that Marquee has saved, and that its ledger may have lost since.
+  case instruction(RenewalInstruction, account: UUID, customer: String)
   /// Nothing that billing has asked for, or cares for.
   case other
 
@@ -22,7 +25,7 @@ public enum Notice: Equatable, Sendable {
     "checkout.session.completed", "payment_intent.succeeded", "payment_intent.payment_failed", "charge.refunded",
     "charge.refund.updated", "charge.dispute.created", "charge.dispute.updated", "charge.dispute.closed",
     "charge.dispute.funds_reinstated", "radar.early_fraud_warning.created", "payment_method.detached",
-    "payment_method.updated", "payment_method.automatically_updated",
+    "payment_method.updated", "payment_method.automatically_updated", "customer.updated",
   ]
 
   /// - Throws: 400 where it is no event.
@@ -57,6 +60,8 @@ public enum Notice: Equatable, Sendable {
       self = .refunded(chargeID: chargeID)
     } else if type == "radar.early_fraud_warning.created", let chargeID {
       self = .fraudWarning(chargeID: chargeID)
+    } else if type == "customer.updated", let saved = try? StripeCustomer(object).read().instructions.first {
+      self = .instruction(saved.value, account: saved.key, customer: id)
     } else if type.hasPrefix("payment_method."), type != "payment_method.attached", let customer {
       self = .card(id: id, customer: customer)
     } else if ["payment_intent.", "checkout.session."].contains(where: type.hasPrefix),

@@ -29,6 +29,13 @@ struct NoticeHandler {
     case .refunded(let id): return try await takeRefunds(ofCharge: id)
     case .dispute(let id): return try await take(dispute: id)
     case .card(let id, let customer): return try await take(card: id, of: customer)
+    case .instruction(let instruction, let account, let customer):
+      var record = try await store.read(account)
+      guard record.books.standing.customerID == customer, instruction.isNewer(than: record.books) else {
+        return .repeated
+      }
+      _ = try await comparison.compare(&record, customerID: customer)
+      return .applied
     case .fraudWarning(let id):
       guard let charge = try await comparison.records?.charge(id) else { return .ignored }
       try await comparison.differences.raise(.fraudWarning(about: charge))
