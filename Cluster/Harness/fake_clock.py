@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from unittest import SkipTest, mock
 
@@ -16,6 +16,11 @@ def faked(**settings: str) -> Iterator[None]:
     library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
     if library is None:
         raise SkipTest("libfaketime is not installed (Tools/setup)")
+    # A killed process leaves these behind, and the next one with its process ID then fails to start.
+    for file in Path("/dev/shm").glob("*faketime_s[eh]m_*"):
+        if not Path("/proc", file.name.rpartition("_")[2]).exists():
+            with suppress(OSError):
+                file.unlink()
     environment = {
         # With the C library's allocator: jemalloc asks for the time while it starts, and libfaketime for memory.
         "LD_PRELOAD": f"{library} libc_malloc_debug.so.0",
