@@ -21,7 +21,8 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         for file in (ROOT / "Sources" / "UI" / "Site").rglob("*.*"):
             if file.suffix not in (".html", ".md"):
                 status, headers, packed = request("GET", f"{SITE}{folder}/{file.relative_to(ROOT / 'Sources' / 'UI' / 'Site')}", headers={"Accept-Encoding": "br, gzip"})
-                expect(status == 200 and gzip.decompress(packed) == file.read_bytes() and "immutable" in headers["Cache-Control"], f"{file}: {status}")
+                served = re.sub(rb"(?m)^ *// .*", b"", file.read_bytes()) if file.suffix == ".js" else file.read_bytes()
+                expect(status == 200 and gzip.decompress(packed) == served and "immutable" in headers["Cache-Control"], f"{file}: {status}")
         for path in re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M):
             expect(request("GET", SITE + re.sub("(?<=.)/$", "/film", path))[::2] == (200, page), f"{path} is no page")
         lost = [request("GET", f"{SITE}/nowhere", headers={"Accept": kind}) for kind in ("text/html", "*/*")]
