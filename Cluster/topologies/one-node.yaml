@@ -333,6 +333,8 @@ mail:
   url: ""
   # The sender's email address.
   from: ""
+  # The email address for customers' replies. If empty, they go to the sender.
+  reply_to: ""
   # The SMTP user, who logs in only over TLS. If empty, there is no login.
   user: ""
   # A file with the SMTP user's password.
@@ -429,6 +431,16 @@ billing:
   event_urls: ""
   # A file with the secret that signs those events.
   event_secret_file: ""
+  # What new customers can pay with: card, link and sepa_debit. Activate each at Stripe first.
+  payment_methods: [card]
+  # A higher price is charged only once its notice has been out for this many days.
+  price_notice_days: 14
+  # For this many days, a new customer can withdraw and get a full refund. 0 turns that off.
+  withdrawal_days: 14
+  # How many Stripe customers each node creates for one IP address. 0 means no limit.
+  new_customers_per_hour: 25
+  # Whether an account must confirm its email address before it adds a card.
+  require_confirmed_email: false
 
 # Backups. See `marquee help backup`.
 backup:
