@@ -29,9 +29,10 @@ public struct RenewalInstruction: StoredObject, Sendable {
     guard books.policy.level.allows(.providerComparison), let subscription = books.standing.subscription else { return }
     var instruction = RenewalInstruction()
     instruction.milliseconds = max(books.nowMilliseconds, (books.standing.instruction?.milliseconds ?? 0) + 1)
+    instruction.price = subscription.nextTerms == nil ? subscription.price : subscription.nextPrice
     if subscription.state != .cancelled, !subscription.isEnding, books.standing.mustEnd == nil {
       instruction.planID = (subscription.nextTerms ?? subscription.terms).id
-      instruction.price = subscription.nextPrice ?? subscription.price
+
       if subscription.isUnpaid { instruction.isUnpaid = true }
       instruction.day = subscription.nextDay.adding(months: subscription.pauseMonths, onDay: subscription.anchor)
     }
@@ -56,11 +57,13 @@ public struct RenewalInstruction: StoredObject, Sendable {
     books.standing.instruction = self
     if planID == nil { books.standing.order?.subscription.isEnding = true }
     guard var subscription = books.standing.subscription, subscription.state != .cancelled else { return }
-    if let planID, let day, let terms = books.listing(of: planID, on: day)?.plan.terms {
-      if planID != (subscription.nextTerms ?? subscription.terms).id {
-        subscription.nextTerms = planID == subscription.terms.id ? nil : terms
-        subscription.nextPrice = price
-      }
+    // The plan of a cancelled subscription counts too, since it may be resumed.
+    let terms = (planID ?? price?.planID).flatMap { books.listing(of: $0, on: books.today)?.plan.terms }
+    if let terms, terms.id != (subscription.nextTerms ?? subscription.terms).id {
+      subscription.nextTerms = terms.id == subscription.terms.id ? nil : terms
+      subscription.nextPrice = price
+    }
+    if renews, terms != nil, let day {
       if subscription.state == .pastDue, books.pending == nil, isUnpaid == nil, day > subscription.from {
         // It was settled without a charge.
         books.waiveUnpaid()
