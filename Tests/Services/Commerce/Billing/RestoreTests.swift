@@ -115,7 +115,7 @@ extension BillingBed {
     try bed.loop.run { try await other.runSchedule() }
     stripe.isDown = true
     let refused = try bed.resume()
-    #expect(refused.state == .failed && refused.isPaused && other.findings.count == 1)
+    #expect(refused.state == .failed && refused.isPaused && other.pause.findings.count == 1)
     stripe.isDown = false
     #expect(try bed.ask(.post, "/refresh").status == 200 && bed.plan() == "basic")
     #expect(stripe.charges == [799] && emails == 0)
@@ -123,7 +123,7 @@ extension BillingBed {
     bed.loop.pass(.seconds(2))
     try bed.loop.run { try await other.runSchedule() }
     try bed.check()
-    #expect(stripe.charges == [799, 799] && emails == 1 && other.findings.isEmpty)
+    #expect(stripe.charges == [799, 799] && emails == 1 && other.pause.findings.isEmpty)
   }
 
   /// The old cluster has given the next number of that series to a document that the backup lacks.
