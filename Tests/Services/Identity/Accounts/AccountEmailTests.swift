@@ -18,6 +18,11 @@ private final class FakeSeller: PlanSeller {
   let supportsOwnPlans = false
   var summary: SubscriptionSummary?
 
+  func subscribe() {
+    summary = SubscriptionSummary()
+    summary?.state = "active"
+  }
+
   func offers(in country: String) -> PlanOffers? { nil }
   func countriesOnSale() -> [String] { [] }
   func hasPublishedPrices() -> Bool { true }
@@ -95,7 +100,7 @@ private final class FakeSeller: PlanSeller {
   }
 
   @Test(arguments: [true, false]) func onlyASubscriberGetsACancellationLink(isSubscribed: Bool) throws {
-    if isSubscribed { seller.summary = SubscriptionSummary() }
+    if isSubscribed { seller.subscribe() }
     for name in ["ada", "ada", "unknown"] {
       let json = #"{"email":"\#(name)@example.org"}"#
       #expect(try bed.site.ask(.post, "/api/v1/cancellation-links", token: "", json: json).status == 204)
@@ -106,7 +111,7 @@ private final class FakeSeller: PlanSeller {
   }
 
   @Test(arguments: [true, false]) func anErasureIsConfirmedOnce(isSubscribed: Bool) throws {
-    if isSubscribed { seller.summary = SubscriptionSummary() }
+    if isSubscribed { seller.subscribe() }
     _ = try bed.ask(.post, "/api/v1/account/erasure", as: ada, json: #"{"password":"analytical engine"}"#)
     for _ in 0..<2 { try bed.deliver(after: .seconds(60)) }
     #expect(bed.letterbox.letters.map(\.recipient) == ["ada@example.org"])
