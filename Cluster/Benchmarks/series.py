@@ -13,11 +13,10 @@ from pathlib import Path
 import viewers
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect, request
-from http_load import Load, raw
 
 SIZES = [10, 100, 1000]
 REQUESTS = 300
-RATE = 30
+IDLE_SECONDS = 10
 
 
 def fill(cluster: Cluster) -> viewers.Viewer:
@@ -40,17 +39,17 @@ def fill(cluster: Cluster) -> viewers.Viewer:
     return viewer
 
 
-def cost(meter: Callable[[], float], message: bytes, proof: bytes) -> float:
-    """For each request."""
-    Load([(node, message) for node in (1, 2, 3)], 1)
+def cost(meter: Callable[[], float], ask: Callable[[int], object], proof: str) -> float:
+    """For each request. They go one at a time: a device's concurrent starts would compete, and be retried."""
+    for node in (1, 2, 3):
+        ask(node)
     start = meter()
-    time.sleep(REQUESTS / RATE)
+    time.sleep(IDLE_SECONDS)
     before = meter()
     began = time.monotonic()
-    requests = [(1 + number % 3, message) for number in range(REQUESTS)]
-    load = Load(requests, RATE, answered=lambda _, body: expect(proof in body, f"an answer lacks {proof!r}"))
-    expect(not load.failed, f"{load.failed[:1]}")
-    idle = (before - start) * (time.monotonic() - began) / (REQUESTS / RATE)
+    for number in range(REQUESTS):
+        expect(proof in json.dumps(ask(1 + number % 3)), f"an answer lacks {proof}")
+    idle = (before - start) * (time.monotonic() - began) / IDLE_SECONDS
     return (meter() - before - idle) / REQUESTS
 
 
@@ -63,16 +62,14 @@ def measure(directory: Path) -> list[Bar]:
 
     def manifest_reads(size: int) -> int:
         body = {"video_id": f"s{size}", "device": {"type": "web"}}
-        return round(cost(reads, raw(*viewer.words("POST", "playback/manifest", body)), b"next_episode"))
+        return round(cost(reads, lambda node: viewer.ask(node, "POST", "playback/manifest", body), "next_episode"))
 
     def page_cpu(size: int) -> float:
-        return cost(cluster.cpu_seconds, raw(*viewer.words("GET", f"titles/s{size}")), b'"is_watched":true')
+        return cost(cluster.cpu_seconds, lambda node: viewer.ask(node, "GET", f"titles/s{size}"), '"is_watched": true')
 
     try:
         cluster.up()
         viewer = fill(cluster)
-        # The background work that follows the import would be taken for idle cost.
-        time.sleep(60)
         counts = [manifest_reads(10), manifest_reads(1000)]
         seconds = [page_cpu(100), page_cpu(1000)]
         print(f"reads of a manifest: {counts}; CPU-us of a page: {[round(one * 1e6) for one in seconds]}")
