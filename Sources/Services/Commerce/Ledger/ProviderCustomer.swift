@@ -58,7 +58,7 @@ public struct ProviderSubscription: Sendable {
     let day = max(books.today + 7, own.until)
     guard day < own.nextDay else { return }
     books.standing.subscription?.move(to: day)
-RenewalInstruction.record(in: &books)
+    RenewalInstruction.record(in: &books)
     books.tell("subscription.extended", "\(id) is for another product, so the renewal moves to \(day).")
     ChargeNotice.renewal.issue(in: &books)
   }
@@ -80,6 +80,6 @@ RenewalInstruction.record(in: &books)
     subscription.postponedDay = subscription.nextDay
     books.standing.subscription = subscription
     RenewalInstruction.record(in: &books)
-books.tell("subscription.extended", "Stripe still bills \(id), so the renewal moves to \(subscription.nextDay).")
+    books.tell("subscription.extended", "Stripe still bills \(id), so the renewal moves to \(subscription.nextDay).")
   }
 }

@@ -139,7 +139,7 @@ public struct Standing: StoredObject, Sendable {
   /// True if its card has had a trial on another account.
   public var isTrialDenied: Bool?
   /// The provider's own subscriptions that are known to be for other products.
-  public var otherSubscriptions: [String]?
+  var otherSubscriptions: [String]?
   /// The pending payment's.
   var order: Order?
   /// By currency; below zero what was too little to charge, and goes with the next invoice.
