@@ -71,7 +71,7 @@ private let importTable = ModuleRule.table(
   }
 
   @Test func aRoomAmongTheTestsIsHeldToItsRowAndForTestsOnly() {
-    let world = "Tests/TestStore/A.swift"
+    let world = "Tests/TestWeb/A.swift"
     #expect(imports(file("import World\n", at: world)).isEmpty)
     #expect(!imports(file("import Storage\n", at: world)).isEmpty)
     #expect(imports(file("import TestWorld\n", at: "Tests/Services/Framework/Web/A.swift")).isEmpty)
