@@ -134,6 +134,7 @@ extension Books {
     payment.currency = charge.currency
     payment.amount = charge.amount
     payment.fromCredit = -charge.amount
+    payment.cardID = charge.card?.id ?? ""
     payment.providerID = charge.outcome.id
     payment.beganMilliseconds = nowMilliseconds
     payments.append(payment)
