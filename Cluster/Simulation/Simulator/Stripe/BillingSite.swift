@@ -33,13 +33,13 @@ final class BillingSite {
   }
 
   final class Mailbox: Mailer {
-    var letters: [Letter] = []
+    var emails: [Letter] = []
     private let loop: TestLoop
 
     init(_ loop: TestLoop) { self.loop = loop }
 
     func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
-      letters.append(letter)
+      emails.append(letter)
       loop.completions.add { completion(nil) }
     }
   }

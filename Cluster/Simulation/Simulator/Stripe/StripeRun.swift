@@ -105,8 +105,8 @@ public final class StripeRun {
     let events = stripe.outbox.filter { _ in !random.oneIn(3) }
     stripe.outbox = []
     try site.work(delivering: events, compares: isCalm || random.oneIn(6))
-    for letter in site.mailbox.letters { customers.first { $0.email == letter.recipient }?.read(letter) }
-    site.mailbox.letters = []
+    for letter in site.mailbox.emails { customers.first { $0.email == letter.recipient }?.read(letter) }
+    site.mailbox.emails = []
   }
 
   private func publishPrices(rise: Int) throws {

@@ -206,7 +206,9 @@ extension Books {
   /// Takes the card that was given on the provider's page, if that is still the last one that it was sent to.
   public mutating func take(_ card: Card, of setupID: String) {
     guard standing.setupID == setupID else { return }
-    (standing.card, standing.setupID, standing.isCardWarned) = (storable(card), nil, false)
+    standing.card = storable(card)
+    standing.setupID = nil
+    standing.isCardWarned = false
     standing.card?.addedMilliseconds = nowMilliseconds
     standing.isCardAtProvider = nil
     tell("card.changed", "The account has a new card.")

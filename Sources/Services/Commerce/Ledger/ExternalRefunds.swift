@@ -44,10 +44,10 @@ public struct ExternalRefunds {
   private func withdrawOwnRefunds(toMakeRoomFor amount: Int64, in books: inout Books) -> Int64 {
     let payment = books.payments[Int(place) - 1]
     let accepted = payment.refunds.filter { $0.providerID != nil && $0.state != .failed }
-    let room = accepted.reduce(payment.amount - amount) { $0 - $1.amount }
+    let remaining = accepted.reduce(payment.amount - amount) { $0 - $1.amount }
     var withdrawn: Int64 = 0
     for (index, refund) in payment.refunds.enumerated()
-    where refund.providerID == nil && refund.state != .failed && refund.amount > room {
+    where refund.providerID == nil && refund.state != .failed && refund.amount > remaining {
       let source: LedgerAccount = refund.state == .pending ? .receivables : .provider
       books.book("payment \(place)", in: payment.currency, (source, .credits, refund.amount))
       books.payments[Int(place) - 1].refunds[index] = .unused

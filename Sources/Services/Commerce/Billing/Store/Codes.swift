@@ -6,7 +6,7 @@ import Ledger
 import Sessions
 import Web
 
-/// Gifts are worth money to whoever reads them, so only codes' digests are kept.
+/// Gifts are worth money to anyone who reads them, so only codes' digests are kept.
 struct Codes {
   private static let table = "marquee_strong.billing_codes"
 
