@@ -24,7 +24,9 @@ extension Command {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
       + [printSchemaCommand] + workCommands + repairCommands + backupCommands + contextCommands + credentialsCommands
       + accountCommands + customerCommands
-      + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + [abrCommand]
+      + billingCommands + priceCommands + licenceCommands + filterCommands + [auditCommand] + contentCommands + [
+        failuresCommand, abrCommand,
+      ]
       + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands

@@ -41,7 +41,7 @@ enum Help {
     Group(
       title: "Operate a cluster",
       topics: [
-        Topic("status ring", "Show the nodes and their tokens"),
+        Topic("status ring failures", "Show the nodes, their tokens, or failed requests"),
         Topic("doctor canary bug-report", "Review a node's setup and probes; report a bug"),
         Topic("schema upgrade", "Apply the schema; manage a rolling upgrade"),
         Topic("decommission removenode", "Remove a live node, or a dead one"),

@@ -20,6 +20,9 @@ extension ConfigurationKey {
         section: "logging", name: "format",
         kind: .choice(\.logFormat, Configuration.Logging.Format.allCases.map(\.rawValue)),
         comment: "The format of each line: text (key=value pairs) or json (one object)."),
+      ConfigurationKey(
+        section: "logging", name: "access_log", kind: .flag(\.values.logging.hasAccessLog),
+        comment: "Writes one JSON line for each HTTP request to access-log/access.jsonl in the data directory."),
     ]
   }
 }

@@ -1,5 +1,5 @@
-// Writes log lines to standard error without depending on their reader or their disk. While that is blocked, lines
-// wait in memory, and beyond a limit they are dropped.
+// Writes log lines without depending on their reader or their disk. While that is blocked, lines wait in memory,
+// and beyond a limit they are dropped.
 
 import Base
 import Glibc
@@ -21,11 +21,16 @@ final class LogOutput {
 
   let writer: BackgroundWriter
   private let timers: any Timers
+  private let waitsForLines: Bool
   private let noteOfDropped: (_ lines: Int) -> String
   private var droppedLines = 0
 
   /// - Parameter noteOfDropped: makes the line that takes the place of those that were dropped.
-  init(to writer: BackgroundWriter? = nil, timers: any Timers, noteOfDropped: @escaping (Int) -> String) {
+  init(
+    to writer: BackgroundWriter? = nil, timers: any Timers, waitsForLines: Bool = true,
+    noteOfDropped: @escaping (Int) -> String
+  ) {
+    self.waitsForLines = waitsForLines
     self.writer = writer ?? Self.standardError
     self.timers = timers
     self.noteOfDropped = noteOfDropped
@@ -38,8 +43,11 @@ final class LogOutput {
       if droppedLines == 1 { reportDroppedLater() }
       return
     }
-    if keepsUp { writer.wait(milliseconds: Self.patienceMilliseconds) }
+    if keepsUp, waitsForLines { writer.wait(milliseconds: Self.patienceMilliseconds) }
   }
+
+  /// For the end of the process.
+  func flush() { writer.wait(milliseconds: 1000) }
 
   private func reportDroppedLater() {
     timers.schedule(after: Self.retryInterval) { [weak self] in

@@ -1,5 +1,4 @@
-// Bounds the log file of a process that `Detached` has started. The process rotates it itself, between two lines, so no
-// line is lost or split.
+// Bounds a log file. The process rotates it itself, between two lines, so no line is lost or split.
 
 import Glibc
 import LocalSystem
@@ -11,16 +10,25 @@ struct LogRotation {
   private static let olderFiles = 4
 
   private let path: String
+  /// Those that write to the file.
+  private let descriptors: [Int32]
 
-  /// Nil if something else keeps the log, such as the journal.
+  /// For a process that `Detached` has started. Nil if something else keeps the log, such as the journal.
   init?() {
-    guard let path = ProcessEnvironment.nonEmpty(Self.variable), Files.type(of: path) == S_IFREG else { return nil }
+    guard let path = ProcessEnvironment.nonEmpty(Self.variable) else { return nil }
+    self.init(path: path, descriptors: [STDERR_FILENO, STDOUT_FILENO])
+  }
+
+  /// Nil unless the path is a regular file's.
+  init?(path: String, descriptors: [Int32]) {
+    guard Files.type(of: path) == S_IFREG else { return nil }
     self.path = path
+    self.descriptors = descriptors
   }
 
   func rotateIfFull() {
     var status = stat()
-    guard unsafe fstat(STDERR_FILENO, &status) == 0, status.st_size >= Self.maxBytes else { return }
+    guard unsafe fstat(descriptors[0], &status) == 0, status.st_size >= Self.maxBytes else { return }
     // Nothing is renamed unless there is a new file to write to.
     let fresh = "\(path).new"
     let descriptor = unsafe open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o644)
@@ -28,7 +36,11 @@ struct LogRotation {
     defer { close(descriptor) }
     let names = [fresh, path] + (1...Self.olderFiles).map { "\(path).\($0)" }
     for (from, to) in zip(names, names.dropFirst()).reversed() { unsafe rename(from, to) }
-    dup2(descriptor, STDOUT_FILENO)
-    dup2(descriptor, STDERR_FILENO)
+    for target in descriptors {
+      // dup2 clears close-on-exec.
+      let flags = fcntl(target, F_GETFD)
+      dup2(descriptor, target)
+      _ = fcntl(target, F_SETFD, flags)
+    }
   }
 }

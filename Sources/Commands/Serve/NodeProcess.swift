@@ -54,16 +54,28 @@ enum NodeProcess {
     _ = unsafe mallctl("background_thread", nil, nil, &isOn, MemoryLayout<Bool>.size)
   }
 
+  private static func makeWorld(_ configuration: Configuration, loop: Loop, log: Logger) throws -> World {
+    let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
+    // For profilers such as callgrind, under which one request takes a whole time slice.
+    if let microseconds = ProcessEnvironment.nonEmpty("MARQUEE_TIME_SLICE_US").flatMap({ UInt32($0) }) {
+      world.scheduler.sliceNanoseconds = 1000 * Int64(microseconds)
+    }
+    return world
+  }
+
+  private static func checkBeforeStart(_ configuration: Configuration, loop: Loop) throws {
+    if let problem = LinkedLevelDB.problem { throw CommandFailure(problem) }
+    for path in secretFiles(configuration) { try Files.checkSecret(path) }
+    try ExternalStoreChecks(configuration: configuration).checkSettings()
+    for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
+  }
+
   private static func serve(
     _ configuration: Configuration, _ tools: MediaTools, _ reread: @escaping () throws -> Configuration,
     loop: Loop, log: Logger
   ) throws -> Int32 {
-    if let problem = LinkedLevelDB.problem { throw CommandFailure(problem) }
-    for path in secretFiles(configuration) { try Files.checkSecret(path) }
-    let storeChecks = ExternalStoreChecks(configuration: configuration)
-    try storeChecks.checkSettings()
-    for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
-    let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
+    try checkBeforeStart(configuration, loop: loop)
+    let world = try makeWorld(configuration, loop: loop, log: log)
     try configuration.resolveNames(in: world, log: log)
     weak var roleSource: Node?
     let authenticator = try authenticator(configuration, world: world, log: log) { name in
@@ -89,8 +101,12 @@ enum NodeProcess {
       authenticator: authenticator, onStorageFailure: storageFailed)
     roleSource = node
     let process = ProcessReader(clock: loop, folder: configuration.dataDirectory)
+    let accessLog =
+      try configuration.logging.hasAccessLog ? AccessLogFile.output(in: configuration.dataDirectory, clock: loop) : nil
+    defer { accessLog?.flush() }
     let services = try NodeServices(
-      node: node, modules: modules, process: { process.figures }, secretLine: SecretFile.line)
+      node: node, modules: modules, process: { process.figures }, secretLine: SecretFile.line,
+      accessLog: accessLog?.write)
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
     let stop = stopOnSignals(node, services, loop: loop, log: log)
     let refuse = { (failure: NodeStartFailure) in
@@ -108,7 +124,7 @@ enum NodeProcess {
       stop()
     }
     do {
-      try storeChecks.checkAgainstLastStart(of: node)
+      try ExternalStoreChecks(configuration: configuration).checkAgainstLastStart(of: node)
       try services.start()
       try node.start(with: services, onRemoved: removed, onRefused: refuse)
     } catch {

@@ -30,10 +30,11 @@ public final class NodeServices {
   /// - Parameters:
   ///   - process: what the system says of this process, asked for the metrics.
   ///   - secretLine: reads the external store's password file.
+  ///   - accessLog: takes each line of the access log, if there is one.
   /// - Throws: what a service does if its settings cannot work.
   public init(
     node: Node, modules: ServiceModules, process: @escaping () -> ProcessFigures? = { nil },
-    secretLine: @escaping (_ path: String) throws -> String = { _ in "" }
+    secretLine: @escaping (_ path: String) throws -> String = { _ in "" }, accessLog: ((String) -> Void)? = nil
   ) throws {
     self.node = node
     lastCrashSeconds = process()?.lastCrashSeconds ?? 0
@@ -44,8 +45,12 @@ public final class NodeServices {
     self.host = host
     let (made, authorization) = try modules.make(host)
     let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, tables: modules.tables, services: made)
-    let services = made + [keeper, FigureService(node: node, host: host)]
+    let services =
+      made + [keeper, FigureService(node: node, host: host), FailureService(node: node, accessLog: accessLog)]
     self.services = services
+    for case let audit as AuditService in made {
+      node.engine.auditObserver = StatementAuditor(audit: audit, spawner: node.world.spawner, log: node.log).note
+    }
     let configuration = node.configuration
     let proxy = configuration.proxy
     let readiness = Readiness(node: node, services: services)

@@ -177,21 +177,25 @@ final class HTTPConnection: StreamHandler {
   private func begin(_ head: RequestHead) {
     if listener.isDraining { shutDown() }
     let hasRoom = listener.serves(self, from: stream.peer.host)
-    if !hasRoom { return answer(listener.dispatcher.busy("Too many concurrent requests from your IP address.")) }
-    if isTurnedAway { return answer(listener.dispatcher.busy("Too many connections are open: try another node.")) }
-    switch listener.dispatcher.decide(head) {
+    if !hasRoom {
+      return answer(listener.dispatcher.busy("Too many concurrent requests from your IP address.", head: head))
+    }
+    if isTurnedAway {
+      return answer(listener.dispatcher.busy("Too many connections are open: try another node.", head: head))
+    }
+    switch listener.dispatcher.decide(head, connections: listener.use) {
     case .answer(let response): answer(response)
     case .serve(let admitted):
       if let refusal = core.admit(maxBodyBytes: admitted.route.maxBodyBytes) {
-        answer(listener.dispatcher.answer(to: refusal))
+        answer(listener.dispatcher.answer(to: refusal, head: head))
         return
       }
       let exchange = HTTPExchange(admitted, connection: self)
       self.exchange = exchange
       let body = RequestBody { completion in exchange.pull(completion) }
-      exchange.task = listener.dispatcher.serve(
+      listener.dispatcher.serve(
         admitted, head, body: body, local: stream.local, peer: stream.peer, isSecure: isSecure,
-        answer: exchange.answer)
+        answer: exchange.answer, started: { exchange.task = $0 })
     }
   }
 

@@ -66,6 +66,7 @@ public struct DispatcherOptions {
   public var filters: FilterService?
   /// Notes what is changed.
   public var audit: AuditService?
+  public var recording = RecordingOptions()
   fileprivate var refusals: [() -> Problem?] = []
   /// The node's own refusal. It comes before a token or a pass is checked.
   public var gate: ((RequestHead, Route) -> WebResponse?)?
@@ -97,11 +98,12 @@ public final class Dispatcher {
   private let spawner: Spawner
   private let timeUUIDs: TimeUUIDs
   private let options: DispatcherOptions
-  private let logger: Logger
+  private let recorder: RequestRecorder
+  private let admission: Admission
+  /// Made once, because an overloaded node sends it thousands of times a second.
+  private lazy var shedResponse = completed(shed(Admission.refusal))
   private var rates: RequestRates?
   private var traces = RequestRates(perSecond: 1)
-  /// A node that is cut off or has too much to do refuses many, and need not write all of it down.
-  private var logs = RequestRates(perSecond: 1)
   private var dateSeconds: Int64 = -1
   private var dateText = ""
 
@@ -117,7 +119,8 @@ public final class Dispatcher {
     entropy = world.entropy
     spawner = world.spawner
     timeUUIDs = world.timeUUIDs
-    self.logger = logger
+    admission = Admission(world: world)
+    recorder = RequestRecorder(options.recording, authorization: authorization, world: world, logger: logger)
   }
 
   /// The Date field's value, formatted once a second.
@@ -131,31 +134,30 @@ public final class Dispatcher {
   }
 
   /// What to do about a request, before its body is read.
-  public func decide(_ head: RequestHead) -> WebDecision {
+  public func decide(_ head: RequestHead, connections: ConnectionUse = .init()) -> WebDecision {
     if let problem = audience.problem(withHost: head.host) { return .answer(refused(problem, head)) }
-    if head.method == .options { return .answer(counted("options", preflight(head), requestID(head))) }
+    if head.method == .options { return .answer(counted("options", preflight(head), head)) }
     switch table.find(head.method, head.target.segments) {
     case .nothing:
-      return .answer(counted("none", completed(options.missing(head) ?? Problem.notFound().response), requestID(head)))
+      return .answer(counted("none", completed(options.missing(head) ?? Problem.notFound().response), head))
     case .methods(let methods):
       var problem = Problem(405, "method", "Method not allowed for this path")
       problem.allow = Self.list(methods)
       return .answer(refused(problem, head))
     case .route(let route, let parameters):
       if let refusal = options.gate?(head, route) {
-        return .answer(counted(route.operation, completed(refusal), requestID(head)))
+        return .answer(counted(route, completed(refusal), head))
       }
-      let load = Load(requestsInFlight: counters.requestsInFlight, turn: clock.turnLately)
-      guard load.admits(route.importance) else {
-        return .answer(counted(route.operation, completed(shed(Load.refusal)), requestID(head)))
+      guard admission.admits(route.priority, connections) else { return .answer(counted(route, shedResponse, head)) }
+      if route.shortcut != nil, admission.mayStart(route), let response = takeShortcut(route, head, parameters) {
+        return .answer(response)
       }
-      if let response = takeShortcut(route, head, parameters) { return .answer(response) }
       do throws(Problem) {
         let bearer = try authorization.authorize(route.access, head, nowSeconds: clock.wallSeconds)
         let context = context(of: head, for: route, isKnown: bearer != nil)
         return .serve(AdmittedRequest(route: route, parameters: parameters, bearer: bearer, context: context))
       } catch {
-        return .answer(counted(route.operation, completed(error.response), requestID(head)))
+        return .answer(counted(route, completed(error.response), head))
       }
     }
   }
@@ -165,18 +167,37 @@ public final class Dispatcher {
     let began = clock.exactNow
     guard let response = shortcut(head, parameters) else { return nil }
     counters.ended(route.operation, after: clock.exactNow - began)
-    return counted(route.operation, completed(response), requestID(head))
+    return counted(route, completed(response), head)
   }
 
-  /// Runs the route's handler in a task of its own. Always answers, once.
-  @discardableResult
+  /// Runs the route's handler in a task of its own, when the scheduler gets to it. Always answers, once.
   public func serve(
     _ admitted: AdmittedRequest, _ head: RequestHead, body: RequestBody, local: Endpoint, peer: Endpoint,
-    isSecure: Bool = false, answer: @escaping (WebResponse) -> Void
-  ) -> SpawnedTask {
-    admitted.context.starting {
-      spawner.spawn {
-        answer(await self.serve(admitted, head, body: body, local: local, peer: peer, isSecure: isSecure))
+    isSecure: Bool = false, answer: @escaping (WebResponse) -> Void, started: @escaping (SpawnedTask) -> Void = { _ in }
+  ) {
+    func finish(_ response: WebResponse) {
+      admission.ended(admitted)
+      answer(response)
+    }
+    func start() {
+      let task = admitted.context.starting {
+        spawner.spawn {
+          finish(await self.serve(admitted, head, body: body, local: local, peer: peer, isSecure: isSecure))
+        }
+      }
+      started(task)
+    }
+    admitted.context.began = clock.exactNow
+    admitted.context.userID = admitted.bearer?.account?.userID
+    admission.began(admitted)
+    if admission.mayStart(admitted.route) { return start() }
+    admission.enqueue(admitted, head) { [self] refusal in
+      if let refusal {
+        finish(counted(admitted.route, completed(shed(refusal)), head, context: admitted.context))
+      } else if let response = takeShortcut(admitted.route, head, admitted.parameters) {
+        finish(response)
+      } else {
+        start()
       }
     }
   }
@@ -202,24 +223,14 @@ public final class Dispatcher {
     do {
       response = try await handle(admitted, &request)
     } catch {
-      let problem = Problem(error)
-      if problem.status >= 500, problem.status == 500 || logs.take("", now: clock.now) {
-        let facts: KeyValuePairs = [
-          "operation": admitted.route.operation, "request": admitted.context.id, "error": "\(error)",
-        ]
-        if problem.status == 500 {
-          logger.error("a request failed", facts)
-        } else {
-          logger.info("a request failed", facts)
-        }
-      }
-      response = problem.response
+      admitted.context.thrown = error
+      response = Problem(error).response
     }
     if admitted.isAudited {
       await options.audit?.note(request, of: admitted.route, status: response.head.status)
     }
     if let level = admitted.context.servedLevel { response.head.add("Consistency", level.text) }
-    return counted(admitted.route.operation, completed(response), admitted.context.id)
+    return counted(admitted.route, completed(response), head, context: admitted.context)
   }
 
   private func handle(_ admitted: AdmittedRequest, _ request: inout WebRequest) async throws -> WebResponse {
@@ -257,7 +268,7 @@ public final class Dispatcher {
   private func takeTurn(_ admitted: AdmittedRequest, from place: @autoclosure () -> String) throws(Problem) {
     let route = admitted.route
     // A player fetches in small pieces, and many may come from one place; nodes ask as they must.
-    if route.access == .node || route.access == .open && route.isBinary && route.importance == .playback { return }
+    if route.access == .node || route.access == .open && route.isBinary && route.priority == .streaming { return }
     guard rates?.take(admitted.bearer?.subject ?? place(), now: clock.now) == false else { return }
     throw Problem(
       429, "rate", "Too many requests", "The limit is \(rates?.perSecond ?? 0) requests per second for each client.",
@@ -268,13 +279,13 @@ public final class Dispatcher {
   public func isProxy(_ host: String) -> Bool { options.proxies.contains(host: host) }
 
   /// The answer to what the parser refused.
-  public func answer(to refusal: HTTPRefusal) -> WebResponse {
-    counted("refused", completed(Problem(refusal).response), requestID(nil))
+  public func answer(to refusal: HTTPRefusal, head: RequestHead? = nil) -> WebResponse {
+    counted("refused", completed(Problem(refusal).response), head, route: findRoute(head))
   }
 
   /// The answer where the node has too much to do for any request.
-  public func busy(_ detail: String) -> WebResponse {
-    counted("refused", completed(shed(.busy(detail))), requestID(nil))
+  public func busy(_ detail: String, head: RequestHead) -> WebResponse {
+    counted("refused", completed(shed(.busy(detail))), head, route: findRoute(head))
   }
 
   private func shed(_ problem: Problem) -> WebResponse {
@@ -290,7 +301,9 @@ public final class Dispatcher {
     // A trace costs more than what it is about.
     let isTraced = isKnown && parent?.isSampled == true && traces.take("", now: clock.now)
     let wait = route.maxWaitSeconds.map { clock.now + .seconds(min($0, head.preferredWaitSeconds ?? $0)) }
-    return RequestContext(id: parent?.id ?? newID(), isTraced: isTraced, deadline: wait)
+    // An operator's request starts at once, but its reads may be those of a long export.
+    let priority = route.listener == .admin ? .browsing : route.priority
+    return RequestContext(id: parent?.id ?? newID(), isTraced: isTraced, deadline: wait, priority: priority)
   }
 
   /// By which a client and the log speak of the same request: the trace that it is part of, or a number of its own.
@@ -299,10 +312,27 @@ public final class Dispatcher {
   private func newID() -> String { Hex.encode(high: entropy.next(), low: entropy.next()) }
 
   private func refused(_ problem: Problem, _ head: RequestHead) -> WebResponse {
-    counted("none", completed(problem.response), requestID(head))
+    counted("none", completed(problem.response), head)
   }
 
-  private func counted(_ operation: String, _ response: consuming WebResponse, _ id: String) -> WebResponse {
+  private func findRoute(_ head: RequestHead?) -> Route? {
+    guard let head, case .route(let route, _) = table.find(head.method, head.target.segments) else { return nil }
+    return route
+  }
+
+  private func counted(
+    _ route: Route, _ response: consuming WebResponse, _ head: RequestHead, context: RequestContext? = nil
+  ) -> WebResponse {
+    counted(route.operation, response, head, route: route, context: context)
+  }
+
+  /// Every response passes through here once.
+  private func counted(
+    _ operation: String, _ response: consuming WebResponse, _ head: RequestHead?, route: Route? = nil,
+    context: RequestContext? = nil
+  ) -> WebResponse {
+    let id = context?.id ?? requestID(head)
+    recorder.record(response, id: id, head: head, route: route, context: context)
     response.head.add("X-Request-Id", id)
     counters.answeredBytes += response.lengthBytes
     counters.byRoute[WebCounters.Key(operation: operation, status: response.head.status), default: 0] += 1

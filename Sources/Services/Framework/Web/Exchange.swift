@@ -153,6 +153,8 @@ public enum WebBodyPart {
 public struct WebResponse {
   public var head: ResponseHead
   public var parts: [WebBodyPart]
+  /// Set if it is a problem document.
+  var problem: ProblemSummary?
 
   public init(head: ResponseHead, parts: [WebBodyPart] = []) {
     self.head = head

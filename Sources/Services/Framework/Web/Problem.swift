@@ -55,6 +55,7 @@ public struct Problem: Error, Equatable, Sendable {
 
   public var response: WebResponse {
     var response = WebResponse(status, contentType: Self.contentType, bytes: json.utf8)
+    response.problem = ProblemSummary(self)
     response.head.add("Cache-Control", "no-store")
     if let retryAfterSeconds { response.head.add("Retry-After", String(retryAfterSeconds)) }
     if let challenge { response.head.add("WWW-Authenticate", challenge) }

@@ -10,6 +10,8 @@ struct TraceParent: Equatable {
   var id: String
   /// Whether its maker writes this one down.
   var isSampled: Bool
+  /// The header without any other text that a client has added; nil if a part of it is malformed.
+  var text: String?
 
   /// Nil where there is none that can be read.
   init?(_ head: RequestHead) {
@@ -20,6 +22,8 @@ struct TraceParent: Equatable {
     else { return nil }
     id = Hex.encode(trace)
     isSampled = (Hex.decode(parts[3])?.first ?? 0) & 1 == 1
+    let known = parts.prefix(4)
+    if known.map({ Hex.decode($0)?.count ?? 0 }) == [1, 16, 8, 1] { self.text = known.joined(separator: "-") }
   }
 }
 

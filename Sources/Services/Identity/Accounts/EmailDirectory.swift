@@ -60,6 +60,17 @@ struct EmailDirectory {
     return userID
   }
 
+  /// The same, but from one replica if there is no quorum. It may be stale, so nothing may be changed by it.
+  func lastKnownCustomerID(_ request: WebRequest) async throws -> UUID {
+    do {
+      return try await customerID(request)
+    } catch let failure as QueryFailure where failure.lacksReplicas {
+      RequestContext.current?.readsLastKnown = true
+      defer { RequestContext.current?.readsLastKnown = false }
+      return try await customerID(request)
+    }
+  }
+
   func owner(of digest: [UInt8]) async throws(QueryFailure) -> UUID? {
     let rows = try await strong.read("SELECT user_id FROM marquee_strong.addresses WHERE digest = ?", [.blob(digest)])
     return try rows.first?.optional("user_id")

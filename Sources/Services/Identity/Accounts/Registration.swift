@@ -76,7 +76,9 @@ struct Registration {
   func signIn(_ request: SignInRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
     let digest = try await addresses.digest(of: request.email)
     // An unknown email address takes as long, so that timing does not reveal which have accounts.
-    let userID = try await addresses.owner(of: digest) ?? entropy.uuid()
+    let owner = try await addresses.owner(of: digest)
+    RequestContext.current?.userID = owner
+    let userID = owner ?? entropy.uuid()
     let password = try await store.read(userID).password
     guard try await passwords.isRight(request.password, of: digest, from: place, password) else {
       throw AccountFailure.notLetIn

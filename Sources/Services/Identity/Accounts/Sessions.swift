@@ -19,6 +19,12 @@ struct Sessions {
   let rest: ProfileRest
   let clock: any Clock
 
+  var retentionRule: RetentionRule {
+    RetentionRule(AccountStore.tables[0], key: "user_id", days: SessionTokens.refreshSeconds / 86_400) {
+      try await store.removeSignIns(of: $0, unusedSince: $1)
+    }
+  }
+
   /// - Parameters:
   ///   - password: the hash that the client's password was checked against.
   ///   - next: a new account's first hash.
@@ -77,6 +83,7 @@ struct Sessions {
   func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
     guard let shown = tokens.read(token, nowSeconds: clock.wallSeconds) else { throw AccountFailure.signedOut }
+    RequestContext.current?.userID = shown.userID
     if shown.isExpired {
       // Only a node with a quorum has others to compare its clock with.
       _ = try await store.isSignedIn(shown.userID, shown.sessionID)

@@ -41,6 +41,13 @@ public struct PlanAssignment: APIObject {
   }
 }
 
+private struct CustomerID: APIObject {
+  static var blank: Self { Self() }
+  var userID = UUID.blank
+
+  mutating func list(_ field: inout APIFields) { field("user_id", &userID) }
+}
+
 struct SupportRoutes {
   private static let absent = (404, "No account has this email address.")
 
@@ -59,6 +66,11 @@ struct SupportRoutes {
         summary: "Looks up an account by email address: its plan, devices, streams and downloads.",
         answers: [(200, "The account."), Self.absent, noQuorum], result: .response(CustomerAccount.self)
       ) { WebResponse(try await customer(addresses.customerID($0))) },
+      Route(
+        .get, "/accounts/{email}/id", access: .support, listener: .admin, operation: "accountID",
+        summary: "Returns the ID of the account with an email address. Without a quorum, it asks one replica.",
+        answers: [(200, "The ID."), Self.absent, (503, "No replica is up.")], result: .response(CustomerID.self)
+      ) { WebResponse(CustomerID(userID: try await addresses.lastKnownCustomerID($0))) },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
         summary: "Changes an account's plan. Available only when plans are free.",

@@ -39,7 +39,7 @@ public final class RequestContext {
 
   /// Starts tasks that have this one, as those have it that they start.
   public func starting<Started>(_ start: () -> Started) -> Started {
-    Self.$held.withValue(OnLoop(value: self), operation: start)
+    Priority.$current.withValue(priority) { Self.$held.withValue(OnLoop(value: self), operation: start) }
   }
 
   /// By which client, log and trace speak of the request.
@@ -48,25 +48,40 @@ public final class RequestContext {
   public let isTraced: Bool
   /// Nil: as long as it takes.
   public let deadline: Instant?
+  /// For its reads on all replicas, and its work on other threads.
+  public let priority: Priority
+  /// The node is overloaded, so a handler that has a cheaper answer should give it.
+  public var shouldDegrade = false
   /// Whom it is about, where its path is not to be written down.
   public var subject: String?
   /// A member of staff who acts by password, without a token. Setting it puts the request into the audit log.
   public var staffName: String?
+  /// The account under which the request is recorded.
+  public var userID: UUID?
+  public var began: Instant?
+  /// What the request's handler threw.
+  public var thrown: (any Error)?
+  /// The last failure of its statements, which a handler may have turned into another error.
+  public internal(set) var storeFailure: QueryFailure?
   /// The client has closed its side of the connection, so it has probably given up.
   public var hasClientLeft = false
-  /// While it is set, `StrongSession` reads from one replica. Only `OutageGrace` sets it.
+  /// While it is set, `StrongSession` reads from one replica. It is only for use without a quorum.
   public var readsLastKnown = false
   /// Nil where the answer is made of nothing stored.
   public private(set) var servedLevel: ServedLevel?
 
-  public init(id: String, isTraced: Bool = false, deadline: Instant? = nil) {
+  public init(id: String, isTraced: Bool = false, deadline: Instant? = nil, priority: Priority = .background) {
     self.id = id
     self.isTraced = isTraced
     self.deadline = deadline
+    self.priority = priority
   }
 
   /// Whether something of what the running task has read or written so far was left to a single replica.
   public static var hasLackedQuorum: Bool { if case .one? = current?.servedLevel { true } else { false } }
+
+  /// Whether nobody waits for the answer any more.
+  public func isAbandoned(now: Instant) -> Bool { hasClientLeft || now >= (deadline ?? .never) }
 
   func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
 }

@@ -126,6 +126,7 @@ public final class Session {
     let result: Result<Rows, QueryFailure> = await suspend { resume in
       execute(cql, values, options: options, completion: resume)
     }
+    if case .failure(let failure) = result { options.context?.storeFailure = failure }
     return try result.get()
   }
 }

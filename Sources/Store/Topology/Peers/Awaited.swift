@@ -37,6 +37,8 @@ struct AwaitedQuestions {
   private var first = 0
 
   var count: Int { byID.count }
+  /// The deadline of the oldest one.
+  var firstDue: Instant? { deadlines[first...].first { byID[SerialKey($0.id)] != nil }?.due }
 
   mutating func add(_ id: UInt64, _ awaited: Awaited, due: Instant) {
     byID[SerialKey(id)] = awaited

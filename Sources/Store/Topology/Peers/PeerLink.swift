@@ -37,6 +37,7 @@ final class PeerLink {
   }
 
   var pendingCount: Int { pending.count }
+  var pendingSince: Instant? { pending.firstDue.map { $0 - peers.configuration.requestTimeout } }
   var queuedBytes: Int { waiting.count + (connection?.stream?.queuedBytes ?? 0) }
   var isReady: Bool { connection?.isReady ?? false }
 

@@ -43,7 +43,7 @@ public struct PeersOwner {
 
 /// Loop-bound.
 public final class Peers {
-  let world: World
+  public let world: World
   let configuration: PeerConfiguration
   let logger: Logger
   private let identity: Hello
@@ -183,6 +183,13 @@ public final class Peers {
   /// Bytes waiting to be sent.
   public var queuedBytes: Int { links.values.reduce(0) { $0 + $1.queuedBytes } }
   public func isConnected(_ hostID: UUID) -> Bool { linkOf[0][hostID]?.isReady ?? false }
+  public func hasLostConnection(to hostID: UUID) -> Bool { linkOf[0][hostID]?.trouble != nil }
+
+  /// The age of the oldest request that a node has not answered, apart from the bulk lane.
+  public func longestWait(for hostID: UUID) -> Duration {
+    guard let since = linkOf[0][hostID]?.pendingSince else { return .zero }
+    return world.clock.now - since
+  }
   /// Why the certificate that was shown is not that of the node which speaks; nil where it is, or is not looked at.
   func doubt(_ theirs: Hello, on stream: (any ByteStream)?) -> String? {
     guard configuration.security.checksHost else { return nil }

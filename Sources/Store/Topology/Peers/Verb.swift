@@ -105,6 +105,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   // Node
   /// Asks for a node's figures, for the console.
   case figures = 54
+  /// Asks for a node's recent failed requests.
+  case failures = 58
 
   /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
   var level: FeatureLevel {
@@ -122,6 +124,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
     case .updateCounters: FeatureGate.columnKinds.level
     case .lookUpIndex: FeatureGate.indexes.level
     case .figures: FeatureGate.clusterFigures.level
+    case .failures: FeatureGate.recentFailures.level
     case .backupRequest: FeatureGate.backupHistories.level
     case .shareRead, .sharePage: FeatureGate.sharedReads.level
     case .recallRows: FeatureGate.outageGrace.level

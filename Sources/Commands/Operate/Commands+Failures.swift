@@ -1,0 +1,83 @@
+// `marquee failures`: finds failed requests on all nodes.
+
+import Base
+import CLI
+import Connect
+import LocalSystem
+import Web
+import World
+
+extension Command {
+  public static var failuresCommand: Command {
+    .remote(
+      ["failures"], "Shows recent failed HTTP requests from all nodes.", positions: ["[ID]"],
+      options: [
+        OptionRule(name: "--limit", value: "N", help: "How many to show (default: \(FailureQuery.defaultLimit)).")
+      ],
+      notes:
+        "ID is a request ID, an account ID or an account's email address. Without it, the newest failures are shown."
+        + " The command needs no quorum. It exits with 1 if nothing is found for ID."
+    ) { arguments in
+      let limit = try arguments.integer("--limit", in: FailureQuery.limits, default: FailureQuery.defaultLimit)
+      let path = "\(FailureReport.path)?limit=\(limit)\(try failureFilter(arguments))"
+      let client = try APIClient(arguments, scope: "operations", listener: .admin)
+      let report = try RealLoop.run { world in
+        try await FailureSearch(client: client, path: path, world: world).run(limit: limit)
+      }
+      let isMissing = report.failures.isEmpty && !arguments.words.isEmpty
+      return CommandResult(report.json, lines: FailureText.lines(report), status: isMissing ? 1 : 0)
+    }
+  }
+
+  private static func failureFilter(_ arguments: Arguments) throws -> String {
+    guard let word = arguments.words.first else { return "" }
+    if FailureQuery.requestID(word) != nil { return "&request_id=\(word)" }
+    if let account = UUID(word) { return "&account=\(account)" }
+    guard word.contains("@") else {
+      throw UsageFailure(
+        message: "ID must be a request ID (32 hexadecimal digits), an account ID (a UUID) or an email address")
+    }
+    let account = try operate(.get, "/accounts/\(inPath(word))/id", arguments, "the account", scope: "support")
+    return "&account=\(inPath(account["user_id"]?.string ?? ""))"
+  }
+}
+
+/// Asks one node for the failures of all, and then each node that it could not reach.
+private struct FailureSearch {
+  private static let directTimeout = Duration.seconds(3)
+
+  let client: APIClient
+  let path: String
+  let world: World
+
+  func run(limit: Int) async throws -> FailureReport {
+    var report = FailureReport(response: try await client.get(path, "the failures", world: world))
+    let missing = report.nodes.filter { $0.problem != nil && mayAsk($0.address) }
+    report.nodes.removeAll { node in missing.contains { $0.address == node.address } }
+    let questions = missing.map { node -> () async -> FailureReport in { await askDirectly(node) } }
+    let others = await world.spawner.concurrently(questions)
+    return .merging([report] + others, limit: limit)
+  }
+
+  /// A token that was meant for loopback, as through an SSH tunnel, must not cross the network unencrypted.
+  private func mayAsk(_ address: String) -> Bool {
+    let isLocal = client.node.host == "localhost" || InternetAddress.isLoopback(client.node.host)
+    return client.connection.tls != nil || !isLocal || InternetAddress.isLoopback(address)
+  }
+
+  private func askDirectly(_ node: FailureReport.Source) async -> FailureReport {
+    var connection = client.connection
+    connection.endpoint = Endpoint(node.address, client.node.port)
+    var request = FetchRequest(.get, connection.url(path + "&local=true"), headers: client.headers(world))
+    request.allow(Self.directTimeout)
+    var outcome: String
+    do {
+      let response = try await connection.fetch(world).send(request, progress: nil)
+      outcome = "HTTP \(response.status)"
+      if response.isSuccess { return FailureReport(response: try JSON(parsing: response.body)) }
+    } catch {
+      outcome = "\(error)"
+    }
+    return .missing(node.address, because: "\(node.problem ?? "") Asking \(connection.endpoint) failed: \(outcome)")
+  }
+}
