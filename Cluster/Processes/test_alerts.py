@@ -8,8 +8,8 @@ import subprocess
 import pytest
 from cluster import ROOT
 from manual import DOCS, read
+from prometheus import RULES
 
-RULES = ROOT / "Cluster" / "deploy" / "prometheus-alerts.yaml"
 # Longer than any rule waits. Each series has one sample a minute.
 MINUTES = 50 * 60
 # As (first value, change per minute).
@@ -24,7 +24,21 @@ SETTLED = (7, 0)
 CASES = {
     "NodeDown": {"up": (ONE, ZERO)},
     "NodeUnreachable": {"marquee_cluster_members_up": ((3, 0), (2, 0)), "marquee_cluster_members": ((3, 0), (3, 0))},
-    "CanaryFailing": {"marquee_canary_failures_total": (SETTLED, RISING)},
+    "CanaryFailing": {
+        "marquee_canary_failures_total": (RISING, (0, 10)),
+        "marquee_canary_probes_total": (NOW, NOW),
+    },
+    "StreamsDelayed": {
+        'marquee_queue_delay_seconds,priority="streaming"': ((0.1, 0), ONE),
+        'marquee_queue_delay_seconds,priority="background"': (ONE, ONE),
+    },
+    "EmailLate": {"marquee_email_late_seconds": ((60, 0), NOW)},
+    "EmailFailing": {"marquee_emails_deferred_total": (RISING, RISING), "marquee_emails_sent_total": (NOW, SETTLED)},
+    "EmailDropped": {'marquee_emails_dropped_total,reason="expired"': (SETTLED, RISING)},
+    "EmailRejected": {
+        'marquee_emails_dropped_total,reason="no_mailbox"': (RISING, (0, 10)),
+        "marquee_emails_sent_total": (NOW, NOW),
+    },
     "RequestsUnavailable": {"marquee_request_unavailables_total": (SETTLED, RISING)},
     "RequestsTimingOut": {"marquee_request_timeouts_total": (SETTLED, RISING)},
     "RowsQuarantined": {"marquee_storage_quarantined": (ZERO, ONE)},
@@ -45,7 +59,6 @@ CASES = {
     "MetadataLogLost": {"marquee_metadata_log_lost": (ZERO, ONE)},
     "EdgeDown": {'marquee_edges,state="down"': (ZERO, ONE), 'marquee_edges,state="up"': (ONE, ONE)},
     "Overloaded": {"marquee_cql_overloaded_total": (SETTLED, RISING)},
-    "ErrorBudgetSpent": {"marquee_canary_error_budget_left": (ZERO, (-1, 0))},
     "DeadData": {
         "marquee_table_dead_bytes": ((2 * 10**9, 0), (3 * 10**9, 0)),
         "marquee_table_size_bytes": ((5 * 10**9, 0), (5 * 10**9, 0)),
@@ -78,6 +91,53 @@ CASES = {
 }
 
 
+def responses(operation, status):
+    return f'marquee_http_requests_total,operation="{operation}",status="{status}"'
+
+
+def canary(failures, up="1x120"):
+    return {"marquee_canary_failures_total": failures, "marquee_canary_probes_total": "0+60x120", "up": up}
+
+
+def failing(operation, values, status=503, successes="0+1000x120"):
+    return {responses(operation, 200): successes, responses(operation, status): values}
+
+
+def shedding(priority, values):
+    return {responses("home", 200): "0+1000x120", f'marquee_shed_requests_total,priority="{priority}"': values}
+
+
+# Two hours of one node, in promtool's notation, and all the alerts that fire at any time in them.
+TIMELINES = {
+    "starts fail": (failing("playbackManifest", "_x100 500+500x20"), ["ViewersFailing"]),
+    "heartbeats fail": (failing("playbackHeartbeat", "_x100 500+500x20"), ["ViewersFailing"]),
+    "segments fail": (failing("media", "_x100 500+500x20", status=500), ["ViewersFailing"]),
+    "sign-ins fail": (failing("browserSignIn", "_x100 500+500x20"), ["ViewersFailing"]),
+    "a counter appears with all its failures": (failing("signIn", "_x100 2000x20"), ["ViewersFailing"]),
+    "one percent fails": (failing("media", "0+10x120"), ["ViewersFailing", "ViewerBudgetBurning"]),
+    "a slow burn": (failing("media", "0+2x120"), ["ViewerBudgetBurning"]),
+    "a short burst": (failing("media", "_x100 200x20"), []),
+    "a few failures in a quiet hour": (failing("signIn", "_x30 3x90", successes="0+1x120"), []),
+    "wrong passwords": (failing("signIn", "0+500x120", status=403), []),
+    "a missed scrape does not count old failures again": (
+        {**failing("media", "9000x59 stale 9000x59"), "marquee_http_connections": "1x59 stale 1x59"},
+        [],
+    ),
+    "a restart": (
+        {
+            **failing("media", "_x58 5 5 stale", successes="0+1000x59 stale 0+1000x59"),
+            **canary("0x59 stale 1 15x58", up="1x59 0 1x59"),
+        },
+        [],
+    ),
+    "pages are shed": (shedding("browsing", "_x100 100+100x20"), ["SheddingViewers", "Overloaded"]),
+    "pages are shed for a minute": (shedding("browsing", "0x100 500x19"), []),
+    "background work is shed": (shedding("background", "0+100x120"), []),
+    "the canary's budget outlasts a restart": (canary("0+3x59 0+3x60"), ["ErrorBudgetSpent"]),
+    "downtime spends the canary's budget": (canary("0x120", up="1x59 0x9 1x50"), ["ErrorBudgetSpent", "NodeDown"]),
+}
+
+
 def rules():
     """The text of each rule, by its alert's name."""
     return {text.split()[0]: text for text in RULES.read_text().split("- alert: ")[1:]}
@@ -88,14 +148,29 @@ def job(name):
     return "marquee" if name == "NodeDown" else name
 
 
+def input_series(metric, job_name, values):
+    name, *labels = metric.split(",")
+    selector = ",".join([f'job="{job_name}"', *labels])
+    return {"series": f"{name}{{{selector}}}", "values": values}
+
+
+def timeline(name, metrics, alerts):
+    metrics = {"marquee_http_connections": "1x120", **metrics}
+    check = {
+        "expr": 'group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[2h]))',
+        "eval_time": "2h",
+        "exp_samples": [{"labels": f'{{alertname="Marquee{alert}"}}', "value": 1} for alert in alerts],
+    }
+    series = [input_series(metric, "marquee", values) for metric, values in metrics.items()]
+    return {"name": name, "interval": "1m", "input_series": series, "promql_expr_test": [check]}
+
+
 def scenario(*, is_faulty):
     series = []
     for name, metrics in CASES.items():
         for metric, (healthy, faulty) in metrics.items():
             first, step = faulty if is_faulty else healthy
-            metric_name, *labels = metric.split(",")
-            selector = ",".join([f'job="{job(name)}"', *labels])
-            series.append({"series": f"{metric_name}{{{selector}}}", "values": f"{first}{step:+}x{MINUTES}"})
+            series.append(input_series(metric, job(name), f"{first}{step:+}x{MINUTES}"))
     firing = [{"labels": f'{{alertname="Marquee{name}",job="{job(name)}"}}', "value": 1} for name in CASES]
     check = {
         "expr": 'count by (alertname, job) (ALERTS{alertstate="firing"})',
@@ -105,18 +180,34 @@ def scenario(*, is_faulty):
     return {"interval": "1m", "input_series": series, "promql_expr_test": [check]}
 
 
-@pytest.mark.peers
-def test_each_alert_fires_for_its_fault_and_for_no_other(directory):
+def run_promtool(directory, tests, interval):
     promtool = shutil.which("promtool")
     if promtool is None:
         pytest.skip("promtool is not here (Debian's package prometheus)")
-    assert set(rules()) == {f"Marquee{name}" for name in CASES}
-    tests = [scenario(is_faulty=False), scenario(is_faulty=True)]
     path = directory / "rules-test.yaml"
-    path.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "30m", "tests": tests}))
+    path.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": interval, "tests": tests}))
     for words in (["check", "rules", RULES], ["test", "rules", path]):
         done = subprocess.run([promtool, *words], capture_output=True, text=True, timeout=120)
         assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.peers
+def test_each_alert_fires_for_its_fault_and_for_no_other(directory):
+    in_timelines = [alert for _, alerts in TIMELINES.values() for alert in alerts]
+    assert set(rules()) == {f"Marquee{name}" for name in [*CASES, *in_timelines]}
+    run_promtool(directory, [scenario(is_faulty=False), scenario(is_faulty=True)], "30m")
+
+
+@pytest.mark.peers
+@pytest.mark.slow
+def test_lasting_failures_alert_and_brief_ones_do_not(directory):
+    run_promtool(directory, [timeline(name, *case) for name, case in TIMELINES.items()], "1m")
+
+
+def test_each_operation_of_an_alert_exists():
+    named = "|".join(re.findall(r'operation=~?"(.*?)"', RULES.read_text())).split("|")
+    sources = "".join(file.read_text() for file in (ROOT / "Sources" / "Services").rglob("*.swift"))
+    assert [name for name in named if f'"{name}"' not in sources] == []
 
 
 def test_each_alert_links_to_the_section_that_the_runbook_gives_for_it():

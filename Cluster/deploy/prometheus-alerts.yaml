@@ -1,6 +1,108 @@
 # Prometheus alert rules for Marquee. List this file under rule_files, and name the scrape job marquee.
 # Each runbook annotation is a section of the manual, which the package installs in /usr/share/doc/marquee.
 groups:
+  # The objective is that 99.9% of each activity's requests succeed, so the error budget is 0.001.
+  - name: marquee-viewers
+    interval: 30s
+    rules:
+      # A node has no series for a status until it sends it, and increase() misses a series' first value. So the
+      # rules add up each node's series, which reset together, and start the sums at this zero.
+      - record: marquee:zero
+        expr: 0 * sum by (job, instance) (marquee_http_connections)
+      - record: marquee:viewer_responses:total
+        expr: marquee_http_requests_total{operation="playbackManifest"} or marquee:zero
+        labels: {activity: start}
+      - record: marquee:viewer_responses:total
+        expr: marquee_http_requests_total{operation="playbackHeartbeat"} or marquee:zero
+        labels: {activity: heartbeat}
+      - record: marquee:viewer_responses:total
+        expr: marquee_http_requests_total{operation=~"media|mediaAccess"} or marquee:zero
+        labels: {activity: segment}
+      - record: marquee:viewer_responses:total
+        expr: >-
+          marquee_http_requests_total{operation=~"signIn|browserSignIn|refreshSession|browserRefresh"} or marquee:zero
+        labels: {activity: sign-in}
+      # After a 421, the load balancer tries another node.
+      - record: marquee:viewer_requests:total
+        expr: sum by (job, instance, activity) (marquee:viewer_responses:total{status!="421"})
+      # The zero has no status.
+      - record: marquee:viewer_failures:total
+        expr: sum by (job, instance, activity) (marquee:viewer_responses:total{status=~"5..|"})
+      - record: marquee:viewer_failures:ratio_rate5m
+        expr: >-
+          sum by (job, activity) (rate(marquee:viewer_failures:total[5m]))
+          / sum by (job, activity) (rate(marquee:viewer_requests:total[5m]))
+      - record: marquee:viewer_failures:ratio_rate30m
+        expr: >-
+          sum by (job, activity) (rate(marquee:viewer_failures:total[30m]))
+          / sum by (job, activity) (rate(marquee:viewer_requests:total[30m]))
+      - record: marquee:viewer_failures:ratio_rate1h
+        expr: >-
+          sum by (job, activity) (rate(marquee:viewer_failures:total[1h]))
+          / sum by (job, activity) (rate(marquee:viewer_requests:total[1h]))
+      - record: marquee:viewer_failures:ratio_rate6h
+        expr: >-
+          sum by (job, activity) (rate(marquee:viewer_failures:total[6h]))
+          / sum by (job, activity) (rate(marquee:viewer_requests:total[6h]))
+      - record: marquee:viewer_failures:ratio_rate3d
+        expr: >-
+          sum by (job, activity) (rate(marquee:viewer_failures:total[3d]))
+          / sum by (job, activity) (rate(marquee:viewer_requests:total[3d]))
+      # The minimum count keeps a few failures in a quiet hour from paging.
+      - alert: MarqueeViewersFailing
+        expr: >-
+          (marquee:viewer_failures:ratio_rate5m > 14.4 * 0.001 and marquee:viewer_failures:ratio_rate1h > 14.4 * 0.001
+          or marquee:viewer_failures:ratio_rate30m > 6 * 0.001 and marquee:viewer_failures:ratio_rate6h > 6 * 0.001)
+          and sum by (job, activity) (increase(marquee:viewer_failures:total[30m])) > 10
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of viewers' {{ $labels.activity }} requests fail."
+          runbook: runbook.md#viewers-see-errors
+      - alert: MarqueeViewerBudgetBurning
+        expr: >-
+          marquee:viewer_failures:ratio_rate6h > 0.001 and marquee:viewer_failures:ratio_rate3d > 0.001
+          and sum by (job, activity) (increase(marquee:viewer_failures:total[6h])) > 10
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "Viewers' {{ $labels.activity }} requests fail more often than the objective allows."
+          runbook: runbook.md#viewers-see-errors
+      - record: marquee:shed_viewer_requests:total
+        expr: >-
+          sum by (job, instance) (marquee_shed_requests_total{priority=~"streaming|starting|browsing"}) or marquee:zero
+      - alert: MarqueeSheddingViewers
+        expr: >-
+          sum by (job) (rate(marquee:shed_viewer_requests:total[2m]))
+          / sum by (job) (rate(marquee_http_requests_total[2m])) > 0.01
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The cluster is overloaded, and sheds {{ $value | humanizePercentage }} of viewers' requests."
+          runbook: runbook.md#the-cluster-is-overloaded
+      - alert: MarqueeStreamsDelayed
+        expr: avg_over_time(marquee_queue_delay_seconds{priority=~"cluster|streaming"}[2m]) > 0.5
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Urgent work waits {{ $value | humanizeDuration }} for {{ $labels.queue }} on {{ $labels.instance }}."
+          runbook: runbook.md#the-cluster-is-overloaded
+  # A probe runs once a second, and 99.99% should succeed. Each second that its node was down counts as a failure.
+  - name: marquee-canary-budget
+    interval: 1m
+    rules:
+      - record: marquee:down_seconds:1m
+        expr: 60 * (1 - up{job="marquee"})
+      - record: marquee:canary_error_budget_left:30d
+        expr: >-
+          0.0001 * 30 * 86400 - increase(marquee_canary_failures_total[30d])
+          - on (job, instance) group_left () sum_over_time(marquee:down_seconds:1m[30d])
+      - alert: MarqueeErrorBudgetSpent
+        expr: avg by (job, probe) (marquee:canary_error_budget_left:30d and on (job, instance) up) < 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The probe {{ $labels.probe }} misses its availability objective."
+          runbook: monitoring.md#the-canary
   - name: marquee-page
     rules:
       - alert: MarqueeNodeDown
@@ -18,7 +120,8 @@ groups:
           summary: "{{ $labels.instance }} sees another node as down."
           runbook: runbook.md#restart-a-node-that-was-down
       - alert: MarqueeCanaryFailing
-        expr: increase(marquee_canary_failures_total[5m]) > 0
+        expr: rate(marquee_canary_failures_total[2m]) / rate(marquee_canary_probes_total[2m]) > 0.1
+        for: 5m
         labels: {severity: page}
         annotations:
           summary: "The probe {{ $labels.probe }} fails on {{ $labels.instance }}."
@@ -85,6 +188,23 @@ groups:
         annotations:
           summary: "Calls to the payment provider keep failing, so customers watch without paying."
           runbook: stripe.md#when-a-payment-fails
+      - alert: MarqueeEmailLate
+        expr: max by (job) (marquee_email_late_seconds) > 600
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Account emails, such as password resets, are {{ $value | humanizeDuration }} late."
+          runbook: runbook.md#email-is-late-or-dropped
+      # An email that waits for its retry is not overdue, so the rule above misses a mail server that is down.
+      - alert: MarqueeEmailFailing
+        expr: >-
+          sum by (job) (increase(marquee_emails_deferred_total[10m])) > 5
+          > sum by (job) (increase(marquee_emails_sent_total[10m]))
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "Most attempts to send an account email fail."
+          runbook: runbook.md#email-is-late-or-dropped
       - alert: MarqueeBackupTestFailed
         expr: marquee_backup_test_failed == 1
         labels: {severity: page}
@@ -154,18 +274,29 @@ groups:
           summary: "An edge cache is {{ $labels.state }}."
           runbook: delivery.md#what-can-go-wrong
       - alert: MarqueeOverloaded
-        expr: rate(marquee_cql_overloaded_total[5m]) > 0
+        expr: >-
+          sum by (job, instance) (rate(marquee_cql_overloaded_total[5m])) > 0
+          or sum by (job, instance) (rate(marquee_shed_requests_total{priority!="background"}[5m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} keeps rejecting requests as overloaded."
-          runbook: topology.md#add-nodes
-      - alert: MarqueeErrorBudgetSpent
-        expr: marquee_canary_error_budget_left < 0
+          runbook: runbook.md#the-cluster-is-overloaded
+      - alert: MarqueeEmailDropped
+        expr: increase(marquee_emails_dropped_total{reason="expired"}[1h]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "The probe {{ $labels.probe }} on {{ $labels.instance }} misses its availability objective."
-          runbook: monitoring.md#the-canary
+          summary: "{{ $labels.instance }} has given up emails that it could not send in time."
+          runbook: runbook.md#email-is-late-or-dropped
+      # Some viewers always mistype their email address.
+      - alert: MarqueeEmailRejected
+        expr: >-
+          sum by (job) (increase(marquee_emails_dropped_total{reason="no_mailbox"}[1h])) > 10
+          > 0.1 * sum by (job) (increase(marquee_emails_sent_total[1h]))
+        labels: {severity: ticket}
+        annotations:
+          summary: "The mail server rejects many recipients."
+          runbook: runbook.md#email-is-late-or-dropped
       - alert: MarqueeDeadData
         expr: marquee_table_dead_bytes > marquee_table_size_bytes / 2 and marquee_table_dead_bytes > 1e9
         for: 1d

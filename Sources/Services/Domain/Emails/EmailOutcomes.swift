@@ -25,6 +25,7 @@ public final class EmailOutcomes {
   private let clock: any Clock
   private let logger: Logger
   private var sentCount = 0
+  private var deferredCount = 0
   private var drops: [DropReason: Drops] = [:]
 
   public init(clock: any Clock, logger: Logger) {
@@ -33,6 +34,7 @@ public final class EmailOutcomes {
   }
 
   public func sent() { sentCount += 1 }
+  public func deferred() { deferredCount += 1 }
 
   public func dropped(_ kind: String, to account: UUID, _ reason: DropReason, cause: String) {
     logger.warning("an email was dropped", ["kind": kind, "account": "\(account)", "why": cause])
@@ -48,6 +50,7 @@ public final class EmailOutcomes {
     }
     return dropped + [
       ServiceGauge("emails_sent_total", "Emails that the mail server accepted.", sentCount),
+      ServiceGauge("emails_deferred_total", "Failed sends of account emails that will be retried.", deferredCount),
       ServiceGauge("email_late_seconds", "Seconds that the oldest queued account email has been due.", lateSeconds),
     ]
   }

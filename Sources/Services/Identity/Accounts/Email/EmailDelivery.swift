@@ -50,6 +50,7 @@ struct EmailDelivery {
       return nil
     }
     logger.warning("an email could not be sent", ["kind": kind.rawValue, "account": "\(userID)", "why": "\(failure)"])
+    post.outcomes.deferred()
     return seconds
   }
 
