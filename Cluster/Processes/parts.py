@@ -7,7 +7,7 @@ FILES = {
         clocks compaction compatibility conditional cql_features damage datacenter_cut datacenters drill
         durability gocql growing host host_names hostile_peers large_reads latte levels migrate node nodetool
         nodetool_layouts repair replica_death restarts restores ring roles scale scenarios schema_changes schema_races
-        security snapshots twin work
+        security service_levels snapshots twin work
     """,
     "video": """
         analysis_windows bad_clips bucket job_wait library long_titles masters media_cases media_store odd_clips

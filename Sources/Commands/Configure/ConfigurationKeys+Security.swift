@@ -85,6 +85,12 @@ extension ConfigurationKey {
           + " name, as Cassandra does. For test rigs only."
       ),
       ConfigurationKey(
+        name: "audit_read_tables", kind: .names(\.values.auditedTables), example: "crm.customers",
+        comment:
+          "Tables, as keyspace.table, whose reads by CQL clients go to the audit log. Each read then costs a write."
+          + " Should be the same on every node."
+      ),
+      ConfigurationKey(
         name: "authorizer", kind: .choice(\.authorizer, Configuration.Authorization.allCases.map(\.rawValue)),
         comment:
           "CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and REVOKE."
@@ -201,6 +207,9 @@ extension ConfigurationFile {
     {
       problems.append((nil, "authenticator must be PasswordAuthenticator when authorizer is \(authorizer)"))
     }
+    for name in values.auditedTables where !Self.isTableName(name) {
+      problems.append((nil, "audit_read_tables has \(name): write each as keyspace.table, without quotes or wildcards"))
+    }
     let internode = hostAddresses + [ownAddresses.internode.isEmpty ? address : ownAddresses.internode]
     if let open = internode.first(where: { !$0.isEmpty && !InternetAddress.isLoopback($0) }),
       serverEncryption.mode == "none", clusterSecretFile.isEmpty, !trustsWhoeverReachesInternode
@@ -210,6 +219,12 @@ extension ConfigurationFile {
       problems.append(("listen", "\(what): \(remedy)"))
     }
     return problems
+  }
+
+  private static func isTableName(_ text: String) -> Bool {
+    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+    return parts.count == 2 && !parts.contains("")
+      && parts.joined().allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" }
   }
 
   /// Puts the settings into the node's configuration.

@@ -31,13 +31,13 @@ public enum NodetoolEquivalents {
     NodetoolRow("tablestats cfstats", "marquee-nodetool tablestats"),
     NodetoolRow("tablehistograms cfhistograms", "marquee-nodetool tablehistograms"),
     NodetoolRow("toppartitions", "curl http://127.0.0.1:10000/partitions"),
-    NodetoolRow("tpstats gcstats clientstats compactionhistory statushandoff", metrics),
+    NodetoolRow("tpstats gcstats compactionhistory statushandoff", metrics),
     NodetoolRow("compact garbagecollect", "marquee compact (also automatic)"),
     NodetoolRow("upgradesstables", "automatic"),
     NodetoolRow(
       "flush cleanup proxyhistograms netstats compactionstats getendpoints refreshsizeestimates disablebinary"
         + " enablebinary statusbinary disableautocompaction enableautocompaction statusautocompaction"
-        + " getlogginglevels setlogginglevel", "the same command of marquee-nodetool"),
+        + " getlogginglevels setlogginglevel clientstats", "the same command of marquee-nodetool"),
     NodetoolRow("decommission", "marquee decommission"),
     NodetoolRow("removenode assassinate", "marquee removenode"),
     NodetoolRow("bootstrap", "marquee cluster add"),

@@ -26,6 +26,7 @@ extension NodetoolVerb {
         name: "netstats", summary: "Shows the node's mode, streaming and internode requests.",
         options: [.ignored("-H --human-readable")]
       ) { try netStats(NodetoolTarget($0)) },
+      clientsVerb,
     ]
   }
 

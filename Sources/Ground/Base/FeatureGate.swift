@@ -8,9 +8,11 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
-  case crashNotices, diskNotices, billingClock, outageGrace
+  case serviceLevels
+  case crashNotices, recentFailures, diskNotices, billingClock, outageGrace
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
+  case retention
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -53,7 +55,9 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .parallelEncodes: (4, "Parallel analysis and audio in encode jobs")
     case .cpuLimitFailures: (4, "A failure code for an encode's CPU limit")
     case .largeFleets: (4, "More than 500 edges, edges above 16 TiB, and check-ins by region")
+    case .serviceLevels: (5, "Service levels for CQL roles")
     case .crashNotices: (5, "Other nodes' crashes in marquee status")
+    case .recentFailures: (5, "Other nodes' failed requests in GET /failures")
     case .diskNotices: (5, "Other nodes' full and stalled disks in marquee status")
     case .billingClock: (5, "The pause of billing after a long stop or a jump of all clocks")
     case .outageGrace: (5, "Streams and browsing that go on without a quorum")
@@ -66,6 +70,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .subscriptionSupport: (5, "Support's changes to subscriptions, and limits on promotions and trials")
     case .taxDetails: (5, "Markets for regions, buyers' details, and evidence of the country")
     case .morePaymentMethods: (5, "Link and SEPA debit")
+    case .retention: (5, "The removal of expired sign-ins, finished encode tasks and old viewing history")
     case .accountEmails: (5, "Cancellation links, confirmations of erasures, and remembered bounces")
     }
   }

@@ -33,6 +33,11 @@ struct AdminRoutes {
         summary: "Lists the slowest CQL requests of the last hour, with traces where they were traced."
       ) { [unowned node] in node.engine.meter.slowRequests },
       .init(
+        path: ClientReport.path, operation: "clients",
+        summary: "Lists the requests and the time of each CQL role and IP address on this node.",
+        result: .response(ClientReport.self)
+      ) { [unowned node] in ClientReport(totals: node.engine.meter.clients).json },
+      .init(
         path: PartitionReport.path, operation: "partitions",
         summary: "Lists the busiest and largest partitions in a sample of requests.",
         result: .response(PartitionReport.self)

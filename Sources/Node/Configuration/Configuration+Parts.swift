@@ -62,6 +62,7 @@ extension Configuration {
     engine.tombstoneWarnThreshold = limits.tombstoneWarnThreshold
     engine.tombstoneFailureThreshold = limits.tombstoneFailureThreshold
     engine.allowsWeakPasswords = allowsWeakPasswords
+    engine.auditedTables = Set(auditedTables)
     return engine
   }
 

@@ -34,6 +34,7 @@ public struct Configuration: Hashable, Sendable {
 
     public var level = LogLevel.info
     public var format = Format.text
+    public var hasAccessLog = false
 
     public init() {}
   }
@@ -168,6 +169,8 @@ public struct Configuration: Hashable, Sendable {
   public var credentialsFile = ""
   /// Whether roles may have passwords that are short or equal to their names.
   public var allowsWeakPasswords = false
+  /// The tables whose reads by CQL clients go to the audit log, as `keyspace.table`.
+  public var auditedTables: [String] = []
   /// For `system_views.settings`: the values of the configuration file by their keys.
   public var shownSettings: [String: String] = [:]
   public var logging = Logging()

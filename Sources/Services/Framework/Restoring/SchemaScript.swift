@@ -142,6 +142,14 @@ public struct SchemaScript: Sendable {
     if !sorted.isEmpty, roles[Roles.firstAdministrator] == nil { try add(.drop(Roles.firstAdministrator)) }
   }
 
+  /// The roles must exist.
+  public mutating func create(_ levels: ServiceLevels) throws(RestoreRefusal) {
+    for level in levels.all { try add(.serviceLevel(.create(level.name, level.options)), keyspace: "") }
+    for (role, name) in levels.byRole.sorted(by: { $0.key < $1.key }) {
+      try add(.serviceLevel(.attach(name, role: role)), keyspace: "")
+    }
+  }
+
   public mutating func add(_ change: RoleChange) throws(RestoreRefusal) { try add(.role(change), keyspace: "") }
 }
 

@@ -9,10 +9,12 @@ import World
 struct ClusterDefinitions: Sendable {
   private let schema: Schema
   private let roles: Roles
+  private let serviceLevels: ServiceLevels
 
   init(_ source: ClusterMetadata) {
     schema = source.schema.withoutTraces
     roles = source.roles
+    serviceLevels = source.serviceLevels
   }
 
   /// What comes before the rows. Indexes and views do, so that they are complete with them.
@@ -41,6 +43,7 @@ struct ClusterDefinitions: Sendable {
   func completion(_ start: SchemaScript) throws(RestoreRefusal) -> SchemaScript {
     var script = start
     try script.create(roles)
+    try script.create(serviceLevels)
     for table in schema.tables {
       try script.set(graceSeconds: table.options.gcGraceSeconds, comment: table.options.comment, of: TableName(table))
     }

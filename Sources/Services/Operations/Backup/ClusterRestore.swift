@@ -62,6 +62,7 @@ struct ClusterRestore {
       script = context.tables.script
       for name in keyspaces(of: script.cluster) { try script.add(.dropKeyspace, keyspace: name) }
       for name in script.cluster.roles.byName.keys.sorted() + [Roles.firstAdministrator] { try script.add(.drop(name)) }
+      for level in script.cluster.serviceLevels.all { try script.add(.serviceLevel(.drop(level.name)), keyspace: "") }
       try await script.apply(to: context.tables)
     }
     try await context.tables.change(SchemaChange(keyspace: mark.keyspace, isConditional: true, .dropKeyspace))
@@ -144,8 +145,9 @@ struct ClusterRestore {
   private func checkEmpty() throws(BackupFailure) {
     let cluster = context.snapshot.cluster
     let names = Self.keyspaces(of: cluster)
-    guard names.isEmpty, cluster.roles.byName.isEmpty else {
-      let found = names.isEmpty ? "CQL roles" : "keyspaces (\(names.prefix(5).joined(separator: ", ")))"
+    guard names.isEmpty, cluster.roles.byName.isEmpty, cluster.serviceLevels.isEmpty else {
+      let found =
+        names.isEmpty ? "CQL roles or service levels" : "keyspaces (\(names.prefix(5).joined(separator: ", ")))"
       throw BackupFailure(
         "this cluster has \(found), and a restore overwrites nothing. Restore into a new cluster before"
           + " `marquee schema apply`, or restore one table with --table")

@@ -1,5 +1,7 @@
 // Statements about who may come in and what he may do.
 
+import Data
+
 public enum RoleStatement: Sendable, Equatable {
   public struct Options: Sendable, Equatable {
     public var isSuperuser: Bool?
@@ -26,6 +28,15 @@ public enum RoleStatement: Sendable, Equatable {
   case listRoles(of: String?, isRecursive: Bool)
   case listUsers
   case listPermissions(Permissions, on: NamedResource?, of: String?, isRecursive: Bool)
+  case serviceLevel(ServiceLevelStatement)
+}
+
+public enum ServiceLevelStatement: Sendable, Equatable {
+  case change(ServiceLevelChange, isConditional: Bool)
+  /// Nil lists all, also in the next case.
+  case list(String?)
+  case listAttached(role: String?)
+  case listEffective(role: String)
 }
 
 /// What permissions are about, as written.

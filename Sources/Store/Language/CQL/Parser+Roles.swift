@@ -7,6 +7,7 @@ extension Parser {
 
   /// Nil where the statement is about something else.
   mutating func roleStatement() throws(CQLFailure) -> RoleStatement? {
+    if let statement = try serviceLevelDefinition() { return .serviceLevel(statement) }
     let isUser = matches(peek(1), "USER")
     guard isUser || matches(peek(1), "ROLE") else { return nil }
     if take("CREATE") { return try createRole(isUser: isUser) }
@@ -35,7 +36,7 @@ extension Parser {
     return .alter(name, isUser ? try userOptions() : try roleOptions(), ifExists: isConditional)
   }
 
-  private mutating func roleName(keepsCase: Bool = false) throws(CQLFailure) -> String {
+  mutating func roleName(keepsCase: Bool = false) throws(CQLFailure) -> String {
     if at("?") { throw .syntax("Bind variables cannot be used for role names") }
     guard current.kind == .string || isName(current) else { throw noViableAlternative() }
     defer { position += 1 }
@@ -133,6 +134,7 @@ extension Parser {
   }
 
   mutating func list() throws(CQLFailure) -> Statement? {
+    if let statement = try serviceLevelList() { return .role(.serviceLevel(statement)) }
     if take("LIST", "ROLES") {
       let role = take("OF") ? try roleName() : nil
       return .role(.listRoles(of: role, isRecursive: !take("NORECURSIVE")))

@@ -32,6 +32,7 @@ extension Parser {
       position += 1
       return .describe(try describe())
     case "grant", "revoke": return try grant()
+    case "attach", "detach": return .role(.serviceLevel(try serviceLevelAttachment()))
     case "list":
       if let list = try list() { return list }
       return try refused()
@@ -110,7 +111,7 @@ extension Parser {
     throw noViableAlternative(ahead: at("CREATE") || at("ALTER") || at("DROP") ? 1 : 0)
   }
 
-  private func follows(_ words: [String]) -> Bool {
+  func follows(_ words: [String]) -> Bool {
     for (offset, word) in words.enumerated() where !matches(peek(offset), word) { return false }
     return true
   }

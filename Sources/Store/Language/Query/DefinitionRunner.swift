@@ -60,12 +60,14 @@ final class DefinitionRunner {
     _ statement: RoleStatement, keyspace: String?, for principal: Principal, _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     let plan = RolePlan(
-      schema: schema, roles: metadata.snapshot.cluster.roles.withFirstAdministrator, authorizer: authorizer,
-      principal: principal, keyspace: keyspace, allowsWeakPasswords: allowsWeakPasswords)
+      schema: schema, roles: metadata.snapshot.cluster.roles.withFirstAdministrator,
+      serviceLevels: metadata.snapshot.cluster.serviceLevels, authorizer: authorizer, principal: principal,
+      keyspace: keyspace, allowsWeakPasswords: allowsWeakPasswords)
     switch try plan.outcome(of: statement) {
     case .nothing: completion(.success(.void))
     case .rows(let columns, let rows):
-      let page = try Description.page((columns, rows), pageSize: nil, state: nil, epoch: metadata.snapshot.epoch)
+      var page = ResultRows(columns: columns)
+      for row in rows { page.append(row) }
       completion(.success(QueryResult(.rows(page))))
     case .change(let change, let warnings):
       let warned = { (result: Result<QueryResult, QueryFailure>) in

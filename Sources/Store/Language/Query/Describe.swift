@@ -202,13 +202,7 @@ extension Description {
     guard first <= answer.rows.count else { throw .badPagingState }
     let last = min(answer.rows.count, first + (pageSize ?? answer.rows.count))
     var result = ResultRows(columns: answer.columns)
-    for row in answer.rows[first..<last] {
-      for value in row {
-        result.cells.int32(Int32(value.count))
-        result.cells.append(value)
-      }
-      result.rowCount += 1
-    }
+    for row in answer.rows[first..<last] { result.append(row) }
     if last < answer.rows.count {
       var writer = ByteWriter()
       writer.uint8(stateVersion)

@@ -1,8 +1,11 @@
 // The system tables about the node that answers, rather than the cluster: its clients, settings and index builds.
 
+import Access
 import Base
+import CQL
 import Data
 import Ring
+import World
 
 /// A driver's connection.
 public struct ClientFacts {
@@ -14,6 +17,7 @@ public struct ClientFacts {
   public var isEncrypted: Bool
   public var role: String?
   public var keyspace: String?
+  public var requestCount: Int64 = 0
   /// The options of its STARTUP message.
   public var options: [String: String] = [:]
 
@@ -27,7 +31,10 @@ public struct ClientFacts {
 }
 
 public struct NodeFacts {
+  private static let maxQueryRows = 1000
+
   public var clients: () -> [ClientFacts] = { [] }
+  public var runningStatements: () -> [RunningStatement] = { [] }
   /// By the configuration file's keys.
   let settings: [String: String]
   let indexes: () -> [IndexState]
@@ -58,6 +65,8 @@ public struct NodeFacts {
   func rows(of table: Table, localHostID: UUID) -> [SystemRow] {
     switch (table.keyspace, table.name) {
     case ("system_views", "clients"): clients().map(Self.row)
+    case ("system_views", "queries"):
+      runningStatements().sorted { $0.microseconds > $1.microseconds }.prefix(Self.maxQueryRows).map(Self.queryRow)
     case ("system_views", "settings"): settings.map(Self.settingRow)
     case ("system_views", "sai_column_indexes"): indexes().compactMap(Self.storageAttachedRow)
     case ("system", "IndexInfo"):
@@ -77,6 +86,7 @@ public struct NodeFacts {
     row.text("hostname", client.address)
     row.text("connection_stage", client.stage)
     row.int("protocol_version", Int32(client.protocolVersion))
+    row.bigint("request_count", client.requestCount)
     row.boolean("ssl_enabled", client.isEncrypted)
     row.map("client_options", client.options)
     let texts = [
@@ -84,6 +94,18 @@ public struct NodeFacts {
       "driver_version": client.options["DRIVER_VERSION"],
     ]
     for case (let name, let text?) in texts { row.text(name, text) }
+    return row
+  }
+
+  private static func queryRow(_ statement: RunningStatement) -> SystemRow {
+    let peer = statement.session.peer
+    var row = SystemRow()
+    row.text("thread_id", "\(peer)#\(statement.slot)")
+    row.address("address", peer.host)
+    row.int("port", Int32(peer.port))
+    row.text("username", statement.session.principal.name)
+    row.bigint("running_micros", statement.microseconds)
+    row.text("task", StatementText.withoutLiterals(statement.text, maxBytes: SlowRequest.maxTextBytes))
     return row
   }
 

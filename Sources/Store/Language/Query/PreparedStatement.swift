@@ -3,6 +3,7 @@
 import Access
 import Base
 import CQL
+import Coordinator
 import Crypto
 import Data
 import Sessions
@@ -35,11 +36,12 @@ public final class PreparedStatement: Sendable {
   private let writesTraces: Bool
   /// Why a modification cannot run, whatever its values.
   let refusal: QueryFailure?
+  let audited: AuditedStatement?
 
   /// - Parameter previous: its columns as they were under an older schema.
   init(
     id: UUID, text: String, keyspace: String?, epoch: UInt32, schema: Schema, statement: BoundStatement,
-    subject: RequestSubject, previous: ResultColumns? = nil
+    subject: RequestSubject, auditedTables: Set<String>, previous: ResultColumns? = nil
   ) {
     self.id = id
     self.text = text
@@ -53,6 +55,7 @@ public final class PreparedStatement: Sendable {
       })
     partitionKeyIndexes = statement.partitionKeyIndexes
     permissions = Permission.needed(by: statement.body, schema)
+    audited = AuditedStatement.of(statement.body, text: text, permissions: permissions, readTables: auditedTables)
     refusal = Self.refusal(of: statement.body)
     writesTraces = Self.modifications(of: statement.body).contains { $0.table.keyspace == Schema.traces.name }
     guard case .select(let select) = statement.body else {
@@ -95,6 +98,8 @@ public final class PreparedStatement: Sendable {
   public var isConditional: Bool {
     !Self.modifications(of: statement.body).allSatisfy(\.condition.isNone)
   }
+
+  var writeKind: WriteKind? { WriteTimeout.kind(of: Self.modifications(of: statement.body)) }
 
   var isUse: Bool {
     if case .use = statement.body { true } else { false }

@@ -20,8 +20,12 @@ extension QueryEngine {
       preconditionFailure("a SELECT without columns: \(statement.text)")
     }
     let context = try context(options, values, writes: false)
-    let plan: SelectPlan
+    var plan: SelectPlan
     do throws(CQLFailure) { plan = try select.plan(context) } catch { throw QueryFailure(error) }
+    // System tables are exempt, so that a driver can connect however short its role's timeout is.
+    if let timeout = options.origin?.session.timeout, plan.timeout == nil, !statement.readsSystemTable {
+      plan.timeout = timeout
+    }
     if let pageSize = options.pageSize, !select.mergeOrder.isEmpty, pageSize < plan.limit ?? .max {
       throw .invalid(
         "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the"
@@ -37,6 +41,8 @@ extension QueryEngine {
       select: select, layout: layout, columns: columns, plan: plan, context: context,
       pageSize: options.pageSize.map { min($0, configuration.maxPageRows) }, state: state, seal: seal,
       engine: self, receiver: options.receiver, consistency: options.consistency, deadline: deadline)
+    request.workload = options.receiver?.workload ?? Workload(options.priority)
+    if case .tokens = plan.scope, !statement.readsSystemTable { request.workload.kind = .scan }
     var read = try source(for: request, isSystem: statement.readsSystemTable, options)
     if statement.hasAttachments {
       if !select.table.attachments.masks.isEmpty { request.isMasked = try masks(select, for: options.principal) }
@@ -50,7 +56,7 @@ extension QueryEngine {
     if statement.readsTraces, !authorizer.isSuperuser(options.principal) {
       read = Tracer.traces(of: options.principal, read)
     }
-    let timing = RequestTiming(subject: statement.subject, trace: options.trace, began: began)
+    let timing = RequestTiming(statement.subject, options, began: began)
     SelectRun(request, began: began, read: read) { [self] result in
       if case .failure(let failure) = result {
         meter.ended(timing, RequestOutcome(failure))
@@ -79,8 +85,10 @@ extension QueryEngine {
     let data = data
     let trace = options.trace
     let request = { (command: ReadCommand, consistency: Consistency) in
-      ReadRequest(
+      var request = ReadRequest(
         keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
+      if !consistency.isSerial { request.command.workload = select.workload }
+      return request
     }
     if consistency.isSerial {
       guard let serial else { throw .server("Serial reads are not available on this node") }
@@ -119,6 +127,7 @@ extension QueryEngine {
       var asked = LookupRequest(
         keyspace: keyspace, lookup: lookup, consistency: level, deadline: request.readDeadline, trace: options.trace)
       if case .between = lookup.terms { asked.isInTokenOrder = !isView }
+      asked.lookup.workload = request.workload
       path.lookUp(asked, completion: completion)
     }
     let reads = IndexedReads(wanted: wanted, lookUp: lookups.lookUp, read: read)

@@ -49,7 +49,7 @@ extension QueryEngine {
     }
     let mutations: [Mutation]
     do throws(CQLFailure) { mutations = try modification.mutations(context) } catch { throw QueryFailure(error) }
-    let timing = RequestTiming(subject: subject, trace: options.trace, began: clock.now)
+    let timing = RequestTiming(subject, options, began: clock.now)
     try write(mutations, keyspace: modification.table.keyspace, options, warnings: [], timing: timing, completion)
   }
 
@@ -180,7 +180,8 @@ extension QueryEngine {
         batch(kind, members, options, completion: completion)
       }
     }
-    let completion = timed(meter.batches, options, completion)
+    options.origin?.runs(meter.batches.text)
+    var completion = timed(meter.batches, options, completion)
     do throws(QueryFailure) {
       guard members.count <= configuration.maxBatchStatements else {
         throw .invalid("A batch may hold at most \(configuration.maxBatchStatements) statements")
@@ -189,12 +190,16 @@ extension QueryEngine {
       var bound: [(BoundModification, EvaluationContext)] = []
       bound.reserveCapacity(members.count)
       var sources: [ConditionalOrder.Statement] = []
+      var audited: AuditedStatement?
       for member in members {
         let (statement, modification, values) = try self.bound(member, options)
         context.values = values
         sources.append(.init(statement, values))
         bound.append((modification, context))
+        audited = audited ?? statement.audited
       }
+      completion = auditing(audited, options, completion)
+      completion = WriteTimeout.limiting(WriteTimeout.kind(of: bound.map(\.0)), options, completion)
       let isCounter: Bool
       do throws(CQLFailure) { isCounter = try kind.updatesCounters(bound.map(\.0)) } catch { throw QueryFailure(error) }
       if isCounter { return try counterUpdater.run(bound, options, completion) }
@@ -207,7 +212,7 @@ extension QueryEngine {
       let commands: [(table: Table, command: ReadCommand)]
       do throws(CQLFailure) { commands = try Self.reads(bound) } catch { throw QueryFailure(error) }
       if commands.isEmpty { return try write(kind, bound, lists: nil, options, completion) }
-      read(commands, options, completion) { [self] (lists) throws(QueryFailure) in
+      read(commands, options, completion) { [self, completion] (lists) throws(QueryFailure) in
         try write(kind, bound, lists: lists, options, completion)
       }
     } catch { completion(.failure(error)) }

@@ -88,6 +88,8 @@ public final class QueryEngine {
     public var tombstoneFailureThreshold = 0
     /// CREATE and ALTER ROLE take any password.
     public var allowsWeakPasswords = false
+    /// The tables whose reads by CQL clients are audited, as `keyspace.table`.
+    public var auditedTables: Set<String> = []
 
     public init() {}
   }
@@ -113,8 +115,11 @@ public final class QueryEngine {
   /// What requests take.
   public let meter: RequestMeter
   public var facts: NodeFacts
-  /// In which reads wait for one another; nil: none waits.
-  public var turns: ReadTurns?
+  /// Told when an audited statement of a CQL client has ended.
+  public var auditObserver: AuditObserver?
+  /// Without them, reads never wait.
+  public var scheduler: Scheduler?
+  public var resultBudget: ResultBudget?
   private(set) var writeWatch: WriteWatch?
   let configuration: Configuration
   let data: any DataPath
@@ -152,7 +157,7 @@ public final class QueryEngine {
     timestamps = Timestamps(judge: owner.clockSkew)
     statements = StatementCache(
       metadata: metadata, meter: meter, maxCount: configuration.maxPreparedStatements,
-      maxBytes: configuration.maxPreparedBytes)
+      maxBytes: configuration.maxPreparedBytes, auditedTables: configuration.auditedTables)
     transactions = TransactionRunner(serial: serial)
     counterUpdater = CounterUpdater(serial: serial, maxBatchBytes: configuration.batchFailBytes)
     definitions = DefinitionRunner(
@@ -252,7 +257,7 @@ public final class QueryEngine {
   func timed(
     _ subject: RequestSubject, _ options: QueryOptions, _ completion: @escaping QueryCompletion
   ) -> QueryCompletion {
-    let timing = RequestTiming(subject: subject, trace: options.trace, began: clock.now)
+    let timing = RequestTiming(subject, options, began: clock.now)
     return { [meter] result in
       if case .failure(let failure) = result {
         meter.ended(timing, RequestOutcome(failure))
@@ -271,6 +276,31 @@ public final class QueryEngine {
   }
 
   private func run(_ statement: PreparedStatement, _ options: QueryOptions, _ completion: @escaping QueryCompletion) {
+    options.origin?.runs(statement.text)
+    if statement.audited == nil, options.origin?.session.timeout == nil {
+      return dispatch(statement, options, completion)
+    }
+    let audited = auditing(statement.audited, options, completion)
+    dispatch(statement, options, WriteTimeout.limiting(statement.writeKind, options, audited))
+  }
+
+  func auditing(
+    _ statement: AuditedStatement?, _ options: QueryOptions, _ completion: @escaping QueryCompletion
+  ) -> QueryCompletion {
+    guard let statement, let auditObserver, let session = options.origin?.session else { return completion }
+    let client = ClientIdentity(role: session.principal.name, address: session.peer.host)
+    return { result in
+      switch result {
+      case .success: auditObserver(statement, client, nil)
+      case .failure(let failure): auditObserver(statement, client, failure)
+      }
+      completion(result)
+    }
+  }
+
+  private func dispatch(
+    _ statement: PreparedStatement, _ options: QueryOptions, _ completion: @escaping QueryCompletion
+  ) {
     do throws(QueryFailure) {
       let body = try statement.body(for: options.principal, authorizer)
       if let refusal = statement.refusal { throw refusal }

@@ -24,6 +24,14 @@ public struct ResultRows: Sendable {
     self.cells = cells
     self.pagingState = pagingState
   }
+
+  mutating func append(_ row: [[UInt8]?]) {
+    for value in row {
+      cells.int32(Int32(value?.count ?? -1))
+      if let value { cells.append(value) }
+    }
+    rowCount += 1
+  }
 }
 
 public struct QueryResult: Sendable {
@@ -86,6 +94,10 @@ public struct QueryOptions {
   public var deadline: Instant?
   /// What its trace is found by, besides its own id.
   public var requestID: String?
+  /// For a statement of this node itself. A client's has the workload of its `receiver`.
+  public var priority = Workload.unspecified.priority
+  /// Nil unless a CQL client sent the request.
+  public var origin: RequestOrigin?
   /// Takes the notes where the request is traced; made by the engine.
   var trace: RequestTrace?
 }

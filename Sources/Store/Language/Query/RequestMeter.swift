@@ -53,6 +53,15 @@ struct RequestTiming {
   var subject: RequestSubject
   var trace: RequestTrace?
   var began: Instant
+  /// Its client's entry in `ClientTotals`; nil for the node's own requests.
+  var client: Int?
+}
+
+extension RequestTiming {
+  @inline(__always)
+  init(_ subject: RequestSubject, _ options: QueryOptions, began: Instant) {
+    self.init(subject: subject, trace: options.trace, began: began, client: options.origin?.session.totalsIndex)
+  }
 }
 
 /// Loop-bound.
@@ -69,6 +78,7 @@ public final class RequestMeter {
     /// What was not, by operation and outcome.
     var failed = HistogramSeries(count: RequestSubject.Operation.allCases.count * RequestOutcome.allCases.count)
     var statements = StatementTotals()
+    var clients = ClientTotals()
     var slowest = SlowRequests(minMicroseconds: 10_000)
     /// The slowest of those that were traced.
     var slowestTraced = SlowRequests(minMicroseconds: 0)
@@ -85,6 +95,9 @@ public final class RequestMeter {
         let microseconds = now.microseconds(since: ended[index].timing.began)
         let outcome = ended[index].outcome
         statements.record(ended[index].timing.subject.place, microseconds: microseconds, hasFailed: outcome != .success)
+        if let client = ended[index].timing.client {
+          clients.record(client, microseconds: microseconds, hasFailed: outcome != .success)
+        }
         if outcome == .success {
           answered.record(ended[index].timing.subject.series, microseconds: microseconds)
         } else {
@@ -92,15 +105,21 @@ public final class RequestMeter {
           failed.record(place, microseconds: microseconds)
         }
         if slowest.admits(microseconds: microseconds, wallMicroseconds: wallMicroseconds) {
-          slowest.add(SlowRequest(ended[index].timing, outcome, microseconds, wallMicroseconds))
+          slowest.add(slowRequest(index, microseconds, wallMicroseconds))
         }
         if ended[index].timing.trace != nil,
           slowestTraced.admits(microseconds: microseconds, wallMicroseconds: wallMicroseconds)
         {
-          slowestTraced.add(SlowRequest(ended[index].timing, outcome, microseconds, wallMicroseconds))
+          slowestTraced.add(slowRequest(index, microseconds, wallMicroseconds))
         }
       }
       ended.removeAll(keepingCapacity: true)
+    }
+
+    private func slowRequest(_ index: Int, _ microseconds: Int64, _ wallMicroseconds: Int64) -> SlowRequest {
+      var request = SlowRequest(ended[index].timing, ended[index].outcome, microseconds, wallMicroseconds)
+      request.client = ended[index].timing.client.map { clients.all[$0].client }
+      return request
     }
 
     static func failedSeries(_ operation: RequestSubject.Operation, _ outcome: RequestOutcome) -> Int {
@@ -164,6 +183,10 @@ public final class RequestMeter {
     return tables.count - 1
   }
 
+  func connect(_ client: ClientIdentity) -> Int { figures.clients.connect(client) }
+
+  func disconnect(_ client: Int) { figures.clients.disconnect(client) }
+
   func ended(_ timing: RequestTiming, _ outcome: RequestOutcome) {
     if figures.add(timing, outcome) >= Self.maxGathered { endTurn() }
   }
@@ -186,6 +209,8 @@ public final class RequestMeter {
       }
     }
   }
+
+  public var clients: [ClientTotal] { figures.clients.all }
 
   /// Those that have run.
   public var statements: [StatementTotal] { figures.statements.all.filter { $0.count > 0 } }

@@ -10,12 +10,13 @@ import Sessions
 struct RolePlan {
   enum Outcome {
     case change(SchemaChange, warnings: [String])
-    case rows(ResultColumns, [[[UInt8]]])
+    case rows(ResultColumns, [[[UInt8]?]])
     case nothing
   }
 
   let schema: Schema
   let roles: Roles
+  let serviceLevels: ServiceLevels
   let authorizer: Authorizer
   let principal: Principal
   /// In which names that are not qualified are looked up.
@@ -52,6 +53,9 @@ struct RolePlan {
       try require(.authorize, .role(role))
       return change(.leave(member: member, role: role))
     case .listRoles, .listUsers, .listPermissions: return try list(statement)
+    case .serviceLevel(let statement):
+      guard isSuperuser else { throw .unauthorized("Only superusers can manage or list service levels") }
+      return try ServiceLevelPlan(levels: serviceLevels, roles: roles).outcome(of: statement)
     }
   }
 
@@ -167,16 +171,8 @@ struct RolePlan {
   }
 
   private func resource(_ named: NamedResource) throws(QueryFailure) -> Resource {
-    switch named {
-    case .allKeyspaces: return .allKeyspaces
-    case .keyspace(let name): return .keyspace(name)
-    case .allTables(let keyspace): return .allTables(keyspace: keyspace)
-    case .table(let name):
-      guard let keyspace = name.keyspace ?? keyspace else { throw .noKeyspace }
-      return .table(keyspace: keyspace, name: name.name)
-    case .allRoles: return .allRoles
-    case .role(let name): return .role(name)
-    }
+    guard let resource = named.resolved(in: keyspace) else { throw .noKeyspace }
+    return resource
   }
 
   private func exists(_ resource: Resource) -> Bool {
@@ -207,6 +203,18 @@ extension SchemaChange {
 }
 
 extension NamedResource {
+  /// Nil for a table without a keyspace.
+  func resolved(in keyspace: String?) -> Resource? {
+    switch self {
+    case .allKeyspaces: .allKeyspaces
+    case .keyspace(let name): .keyspace(name)
+    case .allTables(let keyspace): .allTables(keyspace: keyspace)
+    case .table(let name): (name.keyspace ?? keyspace).map { Resource.table(keyspace: $0, name: name.name) }
+    case .allRoles: .allRoles
+    case .role(let name): .role(name)
+    }
+  }
+
   /// What can be granted on it, and how Cassandra calls its kind.
   fileprivate var possible: ([Action], String) {
     switch self {
@@ -221,7 +229,7 @@ extension NamedResource {
 // MARK: Lists
 
 extension RolePlan {
-  private static func columns(_ table: String, _ columns: [(String, CQLType)]) -> ResultColumns {
+  static func columns(_ table: String, _ columns: [(String, CQLType)]) -> ResultColumns {
     ResultColumns(columns.map { ResultColumn(keyspace: "system_auth", table: table, name: $0.0, type: $0.1) })
   }
 

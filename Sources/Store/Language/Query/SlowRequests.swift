@@ -8,10 +8,12 @@ import Data
 
 struct SlowRequest {
   /// Bytes of a statement's text that are shown.
-  private static let maxTextBytes = 1000
+  static let maxTextBytes = 1000
 
   var subject: RequestSubject
   var text: String
+  /// Nil for the node's own requests.
+  var client: ClientIdentity?
   var trace: RequestTrace?
   var outcome: RequestOutcome
   var microseconds: Int64
@@ -35,6 +37,9 @@ struct SlowRequest {
       JSON.Member("operation", .string(subject.operation.rawValue)), JSON.Member("keyspace", .string(subject.keyspace)),
       JSON.Member("table", .string(subject.table)), JSON.Member("statement", .string(text)),
     ]
+    if let client {
+      members += [JSON.Member("role", .string(client.role)), JSON.Member("address", .string(client.address))]
+    }
     if let trace {
       let events = trace.events.map { event in
         JSON.object([

@@ -10,15 +10,17 @@ struct StatementCache {
   private let metadata: Metadata
   private let meter: RequestMeter
   private let maxBytes: Int
+  private let auditedTables: Set<String>
   private var prepared: BoundedCache<UUID, PreparedStatement>
   private var preparedBytes = 0
   private var schema: Schema { metadata.snapshot.schema }
   private var epoch: UInt32 { metadata.snapshot.epoch }
 
-  init(metadata: Metadata, meter: RequestMeter, maxCount: Int, maxBytes: Int) {
+  init(metadata: Metadata, meter: RequestMeter, maxCount: Int, maxBytes: Int, auditedTables: Set<String>) {
     self.metadata = metadata
     self.meter = meter
     self.maxBytes = maxBytes
+    self.auditedTables = auditedTables
     prepared = BoundedCache(capacity: maxCount)
   }
 
@@ -71,7 +73,7 @@ struct StatementCache {
       let statement = try Binder.bind(parsed, source: AllKeyspaces(schema: schema), keyspace: keyspace)
       return PreparedStatement(
         id: id, text: text, keyspace: keyspace, epoch: epoch, schema: schema, statement: statement,
-        subject: meter.subject(of: statement.body, text: text), previous: previous)
+        subject: meter.subject(of: statement.body, text: text), auditedTables: auditedTables, previous: previous)
     } catch { throw QueryFailure(error) }
   }
 }

@@ -138,6 +138,10 @@ enum SystemSchema {
     CREATE TABLE disk_usage (keyspace_name text, table_name text, mebibytes bigint,
       PRIMARY KEY ((keyspace_name, table_name)))
     """,
+    """
+    CREATE TABLE queries (thread_id text PRIMARY KEY, address inet, port int, queued_micros bigint,
+      running_micros bigint, task text, username text) WITH comment = 'currently running queries'
+    """,
     "CREATE TABLE settings (name text PRIMARY KEY, value text) WITH comment = 'current settings'",
     """
     CREATE TABLE sai_column_indexes (keyspace_name text, index_name text, analyzer text, column_name text,

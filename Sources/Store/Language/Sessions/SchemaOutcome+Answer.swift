@@ -23,7 +23,7 @@ extension SchemaChangeEvent {
     case .createView(let view): self = event(.created, .table, view.name)
     case .alterView(let name, _): self = event(.updated, .table, name)
     case .dropView(let name): self = event(.dropped, .table, name)
-    case .truncateTable, .hosts, .takeOver, .role, .raiseLevel, .renameTable: return nil
+    case .truncateTable, .hosts, .takeOver, .role, .serviceLevel, .raiseLevel, .renameTable: return nil
     }
   }
 }

@@ -32,7 +32,11 @@ extension ClusterMetadata {
       // The creator gets no permissions on a role that existed already.
       guard next.roles != roles else { return self }
       next.roles.grant(change.creator)
+      if case .drop(let name) = roleChange { next.serviceLevels.byRole[name] = nil }
       next.secret.setOnce(change.newSecret)
+    case .serviceLevel(let levelChange):
+      next.serviceLevels = try serviceLevels.applying(levelChange, isConditional: change.isConditional, roles: roles)
+      guard next.serviceLevels != serviceLevels else { return self }
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .truncateTable,
       .renameTable, .createType, .addField, .renameFields, .dropType, .createIndex, .dropIndex, .createView, .alterView,
       .dropView:

@@ -9,6 +9,7 @@ public final class ClusterMetadata: Sendable {
     public var schema = Schema.empty
     public var topology = DataHosts()
     public var roles = Roles()
+    public var serviceLevels = ServiceLevels()
     public var secret = ClusterSecret()
     /// Which formats the nodes may write to disk and send to one another.
     public var level = FeatureLevel.initial
@@ -32,12 +33,14 @@ public final class ClusterMetadata: Sendable {
   @inlinable public var schema: Schema { sections.schema }
   @inlinable public var topology: DataHosts { sections.topology }
   @inlinable public var roles: Roles { sections.roles }
+  @inlinable public var serviceLevels: ServiceLevels { sections.serviceLevels }
   @inlinable public var secret: ClusterSecret { sections.secret }
   @inlinable public var level: FeatureLevel { sections.level }
 
-  /// The schema and the roles, without the topology and the secret: what a backup keeps.
+  /// The schema, roles and service levels, without the topology and the secret: what a backup keeps.
   public var definitions: ClusterMetadata {
-    ClusterMetadata(epoch: epoch, sections: Sections(schema: schema, roles: roles, level: level))
+    ClusterMetadata(
+      epoch: epoch, sections: Sections(schema: schema, roles: roles, serviceLevels: serviceLevels, level: level))
   }
 
   /// The schema version that drivers compare to see whether nodes agree.

@@ -114,10 +114,8 @@ extension RoleChange {
 
 extension RoleChange.Options {
   fileprivate func encode(to writer: inout ByteWriter) {
-    for flag in [isSuperuser, canLogIn] {
-      writer.flag(flag != nil)
-      if let flag { writer.flag(flag) }
-    }
+    writer.optionalFlag(isSuperuser)
+    writer.optionalFlag(canLogIn)
     writer.flag(password != nil)
     if let password { writer.lengthPrefixed(password) }
   }

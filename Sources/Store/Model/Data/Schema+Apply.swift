@@ -73,7 +73,7 @@ extension Schema {
       return try editOfAttachments(change, id: incarnation)
     case .truncateTable: return try replacing(change) { $0.changed(incarnation: incarnation) }
     case .renameTable(let id, let newName): return try renaming(change, id: id, to: newName)
-    case .hosts, .takeOver, .role, .raiseLevel: return nil
+    case .hosts, .takeOver, .role, .serviceLevel, .raiseLevel: return nil
     }
   }
 

@@ -46,8 +46,7 @@ extension SchemaChange.Action {
     case .alterKeyspace(let replication, let durableWrites):
       writer.uint8(2)
       replication.encode(to: &writer)
-      writer.flag(durableWrites != nil)
-      if let durableWrites { writer.flag(durableWrites) }
+      writer.optionalFlag(durableWrites)
     case .dropKeyspace: writer.uint8(3)
     case .createTable(let id, let columns, let options):
       writer.uint8(4)
@@ -103,6 +102,9 @@ extension SchemaChange.Action {
     case .dropView(let name):
       writer.uint8(21)
       writer.lengthPrefixed(name)
+    case .serviceLevel(let change):
+      writer.uint8(22)
+      change.encode(to: &writer)
     }
   }
 
@@ -136,8 +138,16 @@ extension SchemaChange.Action {
     case 19: self = .createView(try View(from: &reader))
     case 20: self = .alterView(try reader.lengthPrefixedString(), try TableOptionsChange(from: &reader))
     case 21: self = .dropView(try reader.lengthPrefixedString())
+    case 22: self = .serviceLevel(try ServiceLevelChange(from: &reader))
     default: throw .badValue("schema change")
     }
+  }
+}
+
+extension ByteWriter {
+  mutating func optionalFlag(_ value: Bool?) {
+    flag(value != nil)
+    if let value { flag(value) }
   }
 }
 

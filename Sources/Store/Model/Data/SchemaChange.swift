@@ -21,6 +21,8 @@ public struct SchemaChange: Equatable, Sendable {
     case takeOver([UInt8])
     /// No keyspace is named.
     case role(RoleChange)
+    /// No keyspace is named.
+    case serviceLevel(ServiceLevelChange)
     /// No keyspace is named. It is ordered only when every member supports the level.
     case raiseLevel(FeatureLevel)
     /// Keeps the table's id and rows. It applies only to the table with this id, so repeating it is harmless.
@@ -45,6 +47,7 @@ public struct SchemaChange: Equatable, Sendable {
       masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType }
         ? .initial : FeatureGate.columnKinds.level
     case .alterTable(.setMask), .createType, .addField, .renameFields, .dropType: FeatureGate.columnKinds.level
+    case .serviceLevel: FeatureGate.serviceLevels.level
     case .renameTable: FeatureGate.tableRenames.level
     case .dropIndex, .createView, .alterView, .dropView: FeatureGate.indexes.level
     case .createIndex(let index): index.level

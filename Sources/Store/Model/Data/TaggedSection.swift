@@ -3,7 +3,7 @@
 import Base
 
 /// To add a section:
-/// 1. Conform its type with an unused tag, 9 or higher, and give it a property in `ClusterMetadata.Sections`.
+/// 1. Conform its type with an unused tag, 10 or higher, and give it a property in `ClusterMetadata.Sections`.
 /// 2. Append it to `SectionCodec.all`.
 /// 3. Give the `SchemaChange.Action` that fills it a new feature level. Sections have no length, so a release cannot
 ///    skip one that it does not know; the level keeps the section empty, and so unwritten, until every node knows it.
@@ -19,7 +19,7 @@ protocol TaggedSection {
 /// Writes and reads one tagged section.
 struct SectionCodec {
   /// In the order of the record. The level is first, so that an older release reports it rather than an unknown tag.
-  static var all: [SectionCodec] { [SectionCodec(\.level), SectionCodec(\.roles)] }
+  static var all: [SectionCodec] { [SectionCodec(\.level), SectionCodec(\.roles), SectionCodec(\.serviceLevels)] }
 
   let tag: UInt8
   /// Writes the tag and the section, or nothing.

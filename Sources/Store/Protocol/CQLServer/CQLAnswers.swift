@@ -80,7 +80,7 @@ extension QueryOptions {
   /// - Parameter keyspace: the connection's own.
   init(
     _ parameters: QueryParameters, principal: Principal, keyspace: String?, isTraced: Bool, client: String?,
-    receiver: any ResultReceiver
+    receiver: any ResultReceiver, origin: RequestOrigin?
   ) {
     let values: Values
     if parameters.names.isEmpty {
@@ -95,6 +95,7 @@ extension QueryOptions {
       defaultTimestampMicroseconds: parameters.defaultTimestampMicroseconds,
       keyspace: parameters.keyspace ?? keyspace, nowInSeconds: parameters.nowInSeconds.map(Int64.init),
       isTraced: isTraced, client: client, receiver: receiver)
+    self.origin = origin
   }
 }
 

@@ -15,15 +15,17 @@ extension CQLConnection {
       return answered()
     }
     guard begin(request.opcode, stream) else { return answered() }
+    let origin = session?.beginRequest(at: listener.world.clock.now)
     switch request {
     case .query(let text, let parameters):
       listener.engine.execute(
-        text, options(parameters, isTraced), completion: completion(stream, skipsMetadata: parameters.skipsMetadata))
+        text, options(parameters, origin, isTraced),
+        completion: completion(stream, origin, skipsMetadata: parameters.skipsMetadata))
     case .execute(let id, let metadataID, let parameters):
       listener.engine.execute(
-        id: id, options(parameters, isTraced),
-        completion: completion(stream, skipsMetadata: parameters.skipsMetadata, metadataID: metadataID))
-    case .batch(let batch): run(batch, stream: stream, isTraced: isTraced)
+        id: id, options(parameters, origin, isTraced),
+        completion: completion(stream, origin, skipsMetadata: parameters.skipsMetadata, metadataID: metadataID))
+    case .batch(let batch): run(batch, origin, stream: stream, isTraced: isTraced)
     case .options, .startup, .authResponse, .register, .prepare:
       preconditionFailure("\(request.opcode.name) is to be run")
     }
@@ -39,10 +41,10 @@ extension CQLConnection {
     return true
   }
 
-  private func options(_ parameters: QueryParameters, _ isTraced: Bool) -> QueryOptions {
+  private func options(_ parameters: QueryParameters, _ origin: RequestOrigin?, _ isTraced: Bool) -> QueryOptions {
     QueryOptions(
       parameters, principal: core.principal, keyspace: core.keyspace, isTraced: isTraced,
-      client: isTraced ? stream?.peer.host : nil, receiver: self)
+      client: isTraced ? stream?.peer.host : nil, receiver: self, origin: origin)
   }
 
   private func prepare(_ text: String, keyspace: String?, stream: Int16) {
@@ -62,7 +64,7 @@ extension CQLConnection {
     }
   }
 
-  private func run(_ batch: BatchRequest, stream: Int16, isTraced: Bool) {
+  private func run(_ batch: BatchRequest, _ origin: RequestOrigin?, stream: Int16, isTraced: Bool) {
     let members = batch.statements.map { statement in
       switch statement.source {
       case .text(let text): BatchMember.text(text, .positional(statement.values))
@@ -80,7 +82,8 @@ extension CQLConnection {
       case .counter: .counter
       }
     listener.engine.batch(
-      kind, members, options(parameters, isTraced), completion: completion(stream, skipsMetadata: false))
+      kind, members, options(parameters, origin, isTraced),
+      completion: completion(stream, origin, skipsMetadata: false))
   }
 
   // MARK: Results
@@ -88,10 +91,11 @@ extension CQLConnection {
   /// Answers one request; after the connection is gone it goes nowhere.
   /// - Parameter metadataID: of the result's metadata that the client has (v5's EXECUTE).
   private func completion(
-    _ stream: Int16, skipsMetadata: Bool, metadataID: [UInt8]? = nil
+    _ stream: Int16, _ origin: RequestOrigin?, skipsMetadata: Bool, metadataID: [UInt8]? = nil
   ) -> (Result<QueryResult, QueryFailure>) -> Void {
     { [self] result in
       listener.counters.ended()
+      origin?.end()
       switch result {
       case .success(let result): answer(stream, result, skipsMetadata: skipsMetadata, metadataID: metadataID)
       case .failure(.request(.unavailable)) where listener.isUnsure():

@@ -19,14 +19,18 @@ final class CQLConnection: StreamHandler {
   /// The stream once nothing more is said on it, while its client still has to fetch what was.
   private var finishing: (any ByteStream)?
   var core: CQLCore
+  /// Nil until the client may send statements, and after the connection has closed.
+  private(set) var session: ClientSession?
   /// Ends a stranger whose time is over.
   private var startupTimer: TimerToken?
   /// When something last came.
   private(set) var lastHeard: Instant
   /// What was sent when somebody last looked at what waits, and when that was.
   private var unread: (since: Instant, sentBytes: UInt64)?
-  /// It goes on in the next turn of the loop.
-  var isPostponed = false
+  /// It waits in the scheduler.
+  private var isPostponed = false
+  /// The scheduler has chosen it, so it takes at least one request.
+  private var hasTurn = false
   /// Frames that are in no segment yet.
   private var unsealed = ByteWriter()
 
@@ -51,6 +55,7 @@ final class CQLConnection: StreamHandler {
       protocolVersion: Int(version.rawValue), isEncrypted: listener.configuration.security != .plain)
     if case .role(let name) = core.principal { facts.role = name } else if !core.isStranger { facts.role = "anonymous" }
     facts.keyspace = core.keyspace
+    facts.requestCount = session?.requestCount ?? 0
     facts.options = core.startupOptions
     return facts
   }
@@ -80,7 +85,7 @@ final class CQLConnection: StreamHandler {
   }
 
   func drained() {
-    listener.turns.hasRoom()
+    listener.resultBudget.hasRoom()
     goOn()
   }
 
@@ -89,9 +94,11 @@ final class CQLConnection: StreamHandler {
     finishing = nil
     core.end()
     cancelStartupTimer()
+    session?.close()
+    session = nil
     listener.traffic.closed(self)
     listener.ended(self)
-    listener.turns.hasRoom()
+    listener.resultBudget.hasRoom()
   }
 
   private func armStartupTimer() {
@@ -127,12 +134,28 @@ final class CQLConnection: StreamHandler {
   /// its turn is over.
   private var countedBytes: Int {
     let bytes = unsentBytes
-    return listener.takesRequests(of: self) && listener.turns.admits(self, unsentBytes: bytes) ? bytes : .max
+    return takesTurn() && listener.resultBudget.admits(self, unsentBytes: bytes) ? bytes : .max
+  }
+
+  private func takesTurn() -> Bool {
+    if isPostponed { return false }
+    if hasTurn {
+      hasTurn = false
+      return true
+    }
+    if listener.world.scheduler.mayRun(workload) { return true }
+    isPostponed = true
+    listener.world.scheduler.enqueue(workload) { [self] in
+      isPostponed = false
+      hasTurn = true
+      goOn()
+    }
+    return false
   }
 
   /// Takes what is held since a pause, if there is room again.
   func goOn() {
-    if core.intake.isPaused, core.phase != .ending { take(RawSpan()) }
+    if core.intake.isPaused, !isPostponed, core.phase != .ending { take(RawSpan()) }
   }
 
   private func carryOut(_ step: CQLCore.Step) {
@@ -148,7 +171,7 @@ final class CQLConnection: StreamHandler {
     case .tellStarted: tellStarted(stream)
     case .check(let credentials): check(credentials, stream)
     case .tellAuthenticated:
-      cancelStartupTimer()
+      beginSession()
       output { writer(stream).authSuccess(nil, to: &$0) }
     case .tellRegistered: output { writer(stream).ready(to: &$0) }
     case .refuse(let error): refuse(error, stream)
@@ -161,9 +184,15 @@ final class CQLConnection: StreamHandler {
     }
   }
 
+  private func beginSession() {
+    cancelStartupTimer()
+    guard let peer = stream?.peer else { return }
+    session = ClientSession(core.principal, at: peer, engine: listener.engine, timers: listener.world.timers)
+  }
+
   private func tellStarted(_ stream: Int16) {
     guard let authenticator = listener.authenticator else {
-      cancelStartupTimer()
+      beginSession()
       self.stream?.withOutput { writer(stream).ready(to: &$0) }
       return
     }
@@ -249,7 +278,9 @@ final class CQLConnection: StreamHandler {
   }
 
   /// Whether it may give way to another: nothing is under way or waits to be sent, and it listens to no events.
-  var isIdle: Bool { stream != nil && core.intake.inFlight == 0 && core.eventTypes.isEmpty && unsentBytes == 0 }
+  var isIdle: Bool {
+    stream != nil && !isPostponed && core.intake.inFlight == 0 && core.eventTypes.isEmpty && unsentBytes == 0
+  }
 
   /// Nobody knows yet who the client is.
   var isStranger: Bool { core.isStranger }
@@ -289,4 +320,5 @@ final class CQLConnection: StreamHandler {
 
 extension CQLConnection: ResultReceiver {
   var isGone: Bool { stream == nil }
+  var workload: Workload { session?.workload ?? .outside }
 }

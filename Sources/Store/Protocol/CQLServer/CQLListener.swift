@@ -4,6 +4,7 @@ import Access
 import Base
 import Data
 import Frames
+import Metadata
 import Query
 import Ring
 import Sessions
@@ -29,11 +30,7 @@ public final class CQLListener {
   var metadataCache = MetadataCache()
   /// Streams tell that they are drained from 256 KiB on.
   let maxUnsentBytes: Int
-  /// In which large reads wait for one another.
-  public let turns: ReadTurns
-  /// Requests taken in this turn of the loop, and who waits for the next.
-  private var requestsThisTurn = 0
-  private var postponed: [CQLConnection] = []
+  let resultBudget: ResultBudget
   private var listeners: [any Listener] = []
   private var connections: [ObjectIdentifier: CQLConnection] = [:]
   /// Connections with frames that the tick's end puts into segments.
@@ -56,13 +53,20 @@ public final class CQLListener {
     maxUnsentBytes = max(configuration.maxUnsentBytes, 256 << 10)
     self.authenticator = authenticator
     self.logger = logger
-    var limits = ReadTurns.Limits()
+    var limits = ResultBudget.Limits()
     limits.maxResultBytes = configuration.maxResultBytes
     limits.maxUnsentBytes = maxUnsentBytes
-    turns = ReadTurns(clock: world.clock, timers: world.timers, limits: limits)
-    engine.turns = turns
+    resultBudget = ResultBudget(clock: world.clock, timers: world.timers, limits: limits)
+    engine.resultBudget = resultBudget
+    engine.scheduler = world.scheduler
     engine.facts.clients = { [weak self] in self?.sortedConnections.compactMap(\.facts) ?? [] }
-    world.tick.onTickEnd { [weak self] in self?.endTurn() ?? false }
+    engine.facts.runningStatements = { [weak self] in
+      self?.sortedConnections.flatMap { $0.session?.runningStatements(at: world.clock.now) ?? [] } ?? []
+    }
+    engine.metadata.observe { [weak self] change in
+      if case .schema(let old) = change { self?.updateServiceLevels(since: old) }
+    }
+    world.tick.onTickEnd { [weak self] in self?.sealAll() ?? false }
   }
 
   /// Accepts connections, and reads from none of them before `serve`.
@@ -80,6 +84,12 @@ public final class CQLListener {
   }
 
   private var sortedConnections: [CQLConnection] { connections.values.sorted { $0.number < $1.number } }
+
+  private func updateServiceLevels(since old: ClusterMetadata) {
+    let new = engine.metadata.snapshot.cluster
+    guard new.serviceLevels != old.serviceLevels || new.roles != old.roles else { return }
+    for connection in sortedConnections { connection.session?.adoptServiceLevel(from: new) }
+  }
 
   private func accept() -> CQLConnection? {
     if connections.count >= configuration.maxConnections { makeRoom(among: \.isStranger) }
@@ -129,35 +139,6 @@ public final class CQLListener {
     connections[ObjectIdentifier(connection)] = nil
     counters.connectionsNow = connections.count
     finishDraining()
-  }
-
-  // MARK: Turns
-
-  /// Whether a connection may take a request now; if not, it goes on in the next turn of the loop.
-  func takesRequests(of connection: CQLConnection) -> Bool {
-    requestsThisTurn += 1
-    guard requestsThisTurn > configuration.maxRequestsPerTurn else { return true }
-    if postponed.isEmpty { world.timers.schedule(after: .zero) { [weak self] in self?.takePostponed() } }
-    if !connection.isPostponed { postponed.append(connection) }
-    connection.isPostponed = true
-    return false
-  }
-
-  private func endTurn() -> Bool {
-    requestsThisTurn = 0
-    turns.endTurn()
-    return sealAll()
-  }
-
-  private func takePostponed() {
-    // Who waited is not behind the newcomers.
-    requestsThisTurn = 0
-    let waiting = postponed
-    postponed = []
-    for connection in waiting {
-      connection.isPostponed = false
-      connection.goOn()
-    }
   }
 
   // MARK: Segments

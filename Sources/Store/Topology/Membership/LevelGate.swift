@@ -30,7 +30,9 @@ public struct LevelGate {
       return obstacles.isEmpty ? nil : obstacles.joined(separator: "; ")
     }
     let needed = change.level
-    return needed > current ? needed.refusal(of: "Changing \(change.keyspace).\(change.table)", at: current) : nil
+    guard needed > current else { return nil }
+    if case .serviceLevel = change.action { return needed.refusal(of: "A service level", at: current) }
+    return needed.refusal(of: "Changing \(change.keyspace).\(change.table)", at: current)
   }
 
   /// The members that keep the cluster from a level, each with the remedy.

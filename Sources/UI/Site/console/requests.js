@@ -82,6 +82,7 @@ function slowRequests(report) {
       h("summary", h("b", microseconds(request.microseconds)), " ", h("code", request.statement),
         request.trace && h("span.hint", " traced")),
       hint(`Outcome: ${request.outcome}. Ended at ${request.ended_at}.`),
+      request.role && hint(`Sent by ${request.role} from ${request.address}.`),
       request.trace && waterfall(request.trace, request.microseconds)))),
     hint("The slowest of the last hour on this node, and the slowest of the one in 256 that it traces."),
   ]

@@ -48,6 +48,20 @@ import Testing
     #expect(!fits(table(["a": .int, "b": .int], id: 1), table(["b": .int, "a": .int], id: 1)))
   }
 
+  @Test func serviceLevelsComeBackAsTheyWere() throws {
+    var old = SchemaScript(.empty, members: [])
+    try old.add(.create("spark", .init()))
+    try old.add(.serviceLevel(.create("olap", [.shares(7), .timeout(milliseconds: 9)])), keyspace: "")
+    try old.add(.serviceLevel(.attach("olap", role: "spark")), keyspace: "")
+    let saved = try ClusterMetadata(encoded: old.cluster.definitions.encoded)
+    var new = SchemaScript(.empty, members: [])
+    for _ in 0..<2 {
+      try new.create(saved.roles)
+      try new.create(saved.serviceLevels)
+      #expect(new.cluster.serviceLevels == old.cluster.serviceLevels)
+    }
+  }
+
   @Test(arguments: 0..<20 as Range<UInt64>) func rolesComeBackAsTheyWere(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     var old = SchemaScript(.empty, members: [])

@@ -21,6 +21,7 @@ final class HeldData: DataPath {
   var reads: [(Result<ReadResponse, RequestFailure>) -> Void] = []
   var requests: [WriteRequest] = []
   var commands: [ReadCommand] = []
+  var deadlines: [Instant?] = []
   /// Answers reads at once.
   var answer: ((ReadCommand) -> ReadResponse)?
   /// Answers at once.
@@ -36,6 +37,7 @@ final class HeldData: DataPath {
 
   func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void) {
     commands.append(request.command)
+    deadlines.append(request.deadline)
     if let answer { completion(.success(answer(request.command))) } else { reads.append(completion) }
   }
 
