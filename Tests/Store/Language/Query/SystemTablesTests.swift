@@ -29,7 +29,7 @@ import Testing
     ("SELECT * FROM system_schema.views", 0, 28),
     ("SELECT * FROM system_schema.dropped_columns", 0, 6),
     ("SELECT * from system_virtual_schema.keyspaces", 2, 1),
-    ("SELECT * from system_virtual_schema.tables", 7, 3),
+    ("SELECT * from system_virtual_schema.tables", 8, 3),
     ("SELECT * FROM system_traces.events WHERE session_id = 123e4567-e89b-12d3-a456-426614174000", 0, 7),
     ("SELECT * FROM system_traces.sessions WHERE session_id = 123e4567-e89b-12d3-a456-426614174000", 0, 9),
     (
