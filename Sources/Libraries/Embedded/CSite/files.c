@@ -247,6 +247,9 @@ static const unsigned char frame_problems_js[] = {
 static const unsigned char frame_profile_lock_js[] = {
 #embed "../../../UI/Site/frame/profile-lock.js"
 };
+static const unsigned char frame_retry_js[] = {
+#embed "../../../UI/Site/frame/retry.js"
+};
 static const unsigned char frame_router_js[] = {
 #embed "../../../UI/Site/frame/router.js"
 };
@@ -544,6 +547,7 @@ static const csite_file files[] = {
   {"frame/polyfills.js", frame_polyfills_js, sizeof frame_polyfills_js},
   {"frame/problems.js", frame_problems_js, sizeof frame_problems_js},
   {"frame/profile-lock.js", frame_profile_lock_js, sizeof frame_profile_lock_js},
+  {"frame/retry.js", frame_retry_js, sizeof frame_retry_js},
   {"frame/router.js", frame_router_js, sizeof frame_router_js},
   {"frame/session.js", frame_session_js, sizeof frame_session_js},
   {"frame/texts.js", frame_texts_js, sizeof frame_texts_js},

@@ -1,7 +1,8 @@
 // @ts-check
 // Imports a file of customers. One node reads it, and any node can then take each batch: first in a dry run.
-import {fill, h, pause} from "../frame/dom.js"
+import {fill, h} from "../frame/dom.js"
 import {field, form, select} from "../frame/forms.js"
+import {backOff} from "../frame/retry.js"
 import {ask, describe, Refusal} from "../staff/api.js"
 import {bar, column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
 import {DATE_ORDERS, inOwnWords} from "./import.js"
@@ -153,7 +154,7 @@ async function sendBatch(customers, options, signal) {
     } catch (/** @type {any} */ error) {
       if (signal.aborted || (error.status >= 400 && error.status < 500)) throw error
       if (tries === MAX_TRIES) throw new Refusal(error.status, `${error.message} It is safe to try again.`)
-      await pause(1000)
+      await backOff(tries, error, signal)
     }
   }
 }

@@ -1,7 +1,8 @@
 // @ts-check
 // Uploads a source in parts, and starts its encode. After a failure it goes on from what the nodes have. The browser
 // remembers the upload's ID, so the same file also resumes after the page was closed.
-import {kept, pause} from "../frame/dom.js"
+import {kept} from "../frame/dom.js"
+import {backOff} from "../frame/retry.js"
 import {ask, Refusal, session, unlessMissing} from "../staff/api.js"
 import {path, uuid} from "./parts.js"
 
@@ -84,7 +85,7 @@ export class Transfer {
         const isTemporary = [0, 429, 502, 503, 504].includes(status) || (status === 409 && pointer === "/offset")
         if (!isTemporary || failures > MAX_FAILURES) return this.#set("stopped", message)
         this.#set("uploading", `${message} Trying again…`)
-        await pause(Math.min(failures, 5) * 1000, signal)
+        await backOff(failures, error, signal)
       }
     }
   }

@@ -1,7 +1,7 @@
 // The API as pages ask it: with the session's token, at whichever node answers.
-import {pause} from "./dom.js"
 import {Problem, nodes, send} from "./net.js"
 import {notice} from "./notice.js"
+import {backOff} from "./retry.js"
 import {renew, renewSoon, session} from "./session.js"
 import {t} from "./texts.js"
 
@@ -32,7 +32,10 @@ export async function ask(method, path, body, {key, needsQuorum} = {}) {
         if (token === session.token) await renew()
       } else if (problem.isPassing && tries < MAX_TRIES) {
         if (origin === apiNode()) place = (place + 1) % nodes.length
-        if (tries >= nodes.length) await pause(400)
+        // Another node is tried at once, unless that would spread an overload.
+        if (tries < nodes.length && problem.kind !== "busy") continue
+        if (problem.isLasting) throw problem
+        await backOff(tries, problem)
       } else {
         // Only a refresh tells of a sign-out. A node with a quorum may refuse a new token from a node without one.
         throw problem.status === 401 ? unavailable() : problem

@@ -1,6 +1,6 @@
 // Fields, forms that say what went wrong, and dialogs.
 import {fill, h, iconButton} from "./dom.js"
-import {explain} from "./problems.js"
+import {explain, requestNote} from "./problems.js"
 import {t} from "./texts.js"
 
 export const field = (label, name, more) => h("label.field", h("span", label), h("input", {name, required: true, dir: "auto", ...more}))
@@ -41,7 +41,7 @@ export function form(fields, label, submit, {isDanger = false, describe = explai
         await submit(Object.fromEntries(new FormData(made)))
       } catch (problem) {
         const {text, way} = describe(problem)
-        fill(alert, text, way && [" ", h("a", {href: way.href}, way.label)])
+        fill(alert, text, way && [" ", h("a", {href: way.href}, way.label)], requestNote(problem))
         made.elements[problem.pointer?.slice(1) ?? "password"]?.select?.()
       }
       button.removeAttribute("aria-busy")

@@ -323,6 +323,7 @@ export const GERMAN = {
   "Removed from My List": "Aus meiner Liste entfernt",
   "Renew": "Verlängern",
   "Renew {0}": "{0} verlängern",
+  "Request ID: {0}": "Anfrage-ID: {0}",
   "Reset your {service} password": "Setze dein Passwort für {service} zurück",
   "Resume": "Fortsetzen",
   "Resume download": "Download fortsetzen",

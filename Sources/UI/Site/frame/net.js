@@ -1,4 +1,7 @@
 // One request to one node, and what can go wrong with it.
+import {failureDetails} from "./retry.js"
+
+const MAX_WAIT_SECONDS = 2
 
 /** This page's node first. */
 export const nodes = [...new Set([location.origin, ...document.querySelector("meta[name=nodes]").content.split(" ").filter(Boolean)])]
@@ -15,11 +18,15 @@ export class Problem extends Error {
 
   static async of(answer) {
     const members = await answer.json().catch(() => ({}))
-    return new Problem(members.type?.split(":").pop() ?? "network", {...members, status: answer.status})
+    const kind = members.type?.split(":").pop() ?? "network"
+    return new Problem(kind, {...members, ...failureDetails(answer), status: answer.status})
   }
 
   /** Whether another node, or another moment, may do better. */
   get isPassing() { return ["network", "rate"].includes(this.kind) || this.status >= 500 || this.status === 421 }
+
+  // A viewer is shown the error instead of waiting for longer.
+  get isLasting() { return this.retryAfter > MAX_WAIT_SECONDS }
 }
 
 /** Gives `{value, isStale}`: the answer's JSON, and whether a single replica was left to ask. Throws a `Problem`. */

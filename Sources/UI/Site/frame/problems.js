@@ -3,6 +3,7 @@ import {usesDownloads} from "../offline/storage.js"
 import {apiNode} from "./api.js"
 import {h, icon, pause} from "./dom.js"
 import {notice} from "./notice.js"
+import {backOff} from "./retry.js"
 import {date, t} from "./texts.js"
 
 const here = () => encodeURIComponent(location.pathname + location.search)
@@ -114,13 +115,16 @@ export function state(picture, heading, ...more) {
   return h(".state", icon(picture), h("h2", heading), more)
 }
 
+export const requestNote = ({requestID}) => requestID && h("small.request-id", t("Request ID: {0}", requestID))
+
 export function failure(problem, retry) {
   const {text, way} = explain(problem)
   const shown = state(problem.kind === "network" ? "cloud" : "film", text, h(".actions",
     way ? h("a.button.primary", {href: way.href, autofocus: true}, way.label)
       : h("button.button.primary", {onclick: retry, autofocus: true}, t("Try again")),
     problem.isPassing && usesDownloads() && h("a.button", {href: "/downloads"}, t("Go to Downloads")),
-    way?.href !== "/" && location.pathname !== "/" && h("a.button", {href: "/"}, t("Back to Home"))))
+    way?.href !== "/" && location.pathname !== "/" && h("a.button", {href: "/"}, t("Back to Home"))),
+    requestNote(problem))
   shown.setAttribute("role", "alert")
   if (problem.kind === "network") whenBack(shown, retry)
   return shown
@@ -128,7 +132,8 @@ export function failure(problem, retry) {
 
 /** What a browser says of being online is not to be trusted. */
 async function whenBack(shown, retry) {
-  for (await pause(2000); shown.isConnected; await pause(2000)) {
+  await pause(2000)
+  for (let failures = 1; shown.isConnected; await backOff(failures++)) {
     const isUp = await fetch(`${apiNode()}/health`, {signal: AbortSignal.timeout(4000)}).then(answer => answer.ok, () => false)
     if (isUp && shown.isConnected) return retry()
   }

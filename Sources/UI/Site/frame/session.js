@@ -1,8 +1,11 @@
 // Who is signed in, and who is watching. The access token is in memory alone; the next comes for a cookie that no script reads.
 import {eraseAll, usesDownloads} from "../offline/storage.js"
-import {kept, keptInTab, pause} from "./dom.js"
+import {kept, keptInTab} from "./dom.js"
 import {send} from "./net.js"
+import {backOff} from "./retry.js"
 import {speak} from "./texts.js"
+
+const MAX_REFRESHES = 3
 
 export const session = {user: null, token: null, profile: null}
 /** Tells this browser's other tabs that somebody else is there now. */
@@ -75,14 +78,14 @@ async function refresh(tries) {
     await enter("refresh", {})
   } catch (problem) {
     if (problem.kind === "signed-out") await forgetViewer()
-    if (![421, 502, 503, 504].includes(problem.status) || tries === 1) throw problem
-    await pause(400)
-    await refresh(tries - 1)
+    if (![421, 502, 503, 504].includes(problem.status) || problem.isLasting || tries === MAX_REFRESHES) throw problem
+    await backOff(tries, problem)
+    await refresh(tries + 1)
   }
 }
 
 export function renew() {
-  return renewing ??= refresh(3).finally(() => renewing = null)
+  return renewing ??= refresh(1).finally(() => renewing = null)
 }
 
 /** A token that is getting old is still good while the next cannot be had. */

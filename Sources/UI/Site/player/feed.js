@@ -1,5 +1,6 @@
 // Keeps one SourceBuffer filled ahead of where the film is.
 import {pause} from "../frame/dom.js"
+import {backOff} from "../frame/retry.js"
 import {Problem} from "../frame/net.js"
 import {MAX_BUFFER_SECONDS} from "./abr.js"
 
@@ -41,7 +42,7 @@ export class Feed {
 
   /** Until the signal ends it. `filled` is called while it has all that is left. */
   async run(signal, filled) {
-    while (!signal.aborted) {
+    for (let failures = 0; !signal.aborted;) {
       // Frees the listeners of the last turn where AbortSignal.any is a polyfill.
       this.#turn.abort()
       this.#turn = new AbortController()
@@ -52,11 +53,12 @@ export class Feed {
         if (number === undefined) filled()
         if (number === undefined || this.secondsAhead >= this.#goal) await pause(250, turn)
         else await this.#add(number, turn)
+        failures = 0
       } catch (problem) {
         if (turn.aborted) continue
         // Nobody is told while there is something to show.
         if (!problem.isPassing || this.secondsAhead < 0.5) throw problem
-        await pause(1000, turn)
+        await backOff(++failures, problem, turn)
       }
     }
   }

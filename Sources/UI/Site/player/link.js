@@ -1,6 +1,7 @@
 // Fetches media: with the newest pass, from the playback's edge caches, else from whichever node answers.
 import {pause} from "../frame/dom.js"
 import {Problem, edges, nodes} from "../frame/net.js"
+import {backOff} from "../frame/retry.js"
 
 /** A node that sends nothing for so long is left, and the next gets twice as long; a licence server four times. */
 const SILENCE_MILLISECONDS = 2500, MAX_TRIES = 5
@@ -35,7 +36,7 @@ export class Link {
         this.origins = [...new Set([...chosen.map(edge => edge.origin), ...this.origins.filter(origin => [...this.cdn, ...nodes].includes(origin)), ...this.origins])]
         seconds = steering.TTL
       } catch {
-        turn++
+        await backOff(++turn, null, signal)
       }
     }
   }
@@ -72,7 +73,7 @@ export class Link {
           this.origins = [...this.origins.filter(other => other !== origin), origin]
           this.#failedAt.set(origin, performance.now())
         }
-        if (tries + 1 >= spare + Math.min(this.nodes.length, 3)) await pause(200 << late, options.signal)
+        if (tries + 1 >= spare + Math.min(this.nodes.length, 3)) await backOff(late + 1, problem, options.signal)
       }
     }
   }

@@ -1,6 +1,7 @@
 // @ts-check
 // The routes of this page's listener, with the staff session. The access token is kept in memory only.
 import {kept} from "../frame/dom.js"
+import {failureDetails} from "../frame/retry.js"
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{headers?: Record<string, string>, seconds?: number, signal?: AbortSignal}} Options */
@@ -32,6 +33,7 @@ export const isReadOnly = () => may("operations:read")
 export class Refusal extends Error {
   /** The last part of the problem's type, such as already-refunded. */
   kind = ""
+  retryAfter = 0
 
   /** @param {number} status @param {string} message @param {string} pointer The field at fault, such as /title. */
   constructor(status, message, pointer = "") {
@@ -70,6 +72,9 @@ async function transfer(method, path, content, token, {headers, seconds = TIMEOU
   const title = response.status === 400 && problem.detail ? "" : problem.title
   const refusal = new Refusal(response.status, [title, problem.detail].filter(Boolean).join(". "), problem.pointer)
   refusal.kind = problem.type?.split(/[:/]/).pop() ?? ""
+  const {retryAfter, requestID} = failureDetails(response)
+  refusal.retryAfter = retryAfter
+  if (requestID) refusal.message += ` (Request ID: ${requestID})`
   throw refusal
 }
 

@@ -1,6 +1,7 @@
 // @ts-check
 // Keeps a screen up to date: polls its routes, and patches the document so that focus, selection and scrolling stay.
 import {pause} from "../frame/dom.js"
+import {backOff} from "../frame/retry.js"
 import {ask, Refusal} from "./api.js"
 
 /** @typedef {import("./api.js").Json} Json */
@@ -31,11 +32,13 @@ export class Feed {
 
   /** A hidden tab does not poll. @param {AbortSignal} signal @param {() => void} onChange */
   async run(signal, onChange) {
-    while (!signal.aborted) {
+    for (let failures = 0; !signal.aborted;) {
       this.#wait = new AbortController()
       if (!document.hidden) await this.#poll()
       if (!signal.aborted) onChange()
-      await pause(document.hidden || this.failure ? 1000 : this.seconds * 1000, this.#wait.signal)
+      failures = this.failure ? failures + 1 : 0
+      if (failures) await backOff(failures, this.failure, this.#wait.signal)
+      else await pause(document.hidden ? 1000 : this.seconds * 1000, this.#wait.signal)
     }
   }
 
