@@ -12,8 +12,13 @@ import World
 
 struct EdgeFailure: Error, CustomStringConvertible {
   let description: String
+  /// Set if an upstream asked the edge to wait.
+  let retryAfter: Duration?
 
-  init(_ description: String) { self.description = description }
+  init(_ description: String, retryAfter: Duration? = nil) {
+    self.description = description
+    self.retryAfter = retryAfter
+  }
 }
 
 /// Loop-bound.
@@ -42,6 +47,7 @@ final class ControlLink {
   /// Nil unless the last check-in succeeded.
   private var connectedAt: Instant?
   private var savedAt: Instant?
+  private var downloadDelay = RetryDelay(longest: .seconds(8))
 
   init(settings: EdgeSettings, key: EdgeKey, fetch: any Fetch, world: World) {
     let first = Int(world.entropy.below(UInt64(settings.nodes.count)))
@@ -139,7 +145,13 @@ final class ControlLink {
       FetchRequest(
         .get, nodes[0] + EdgePath.list(list.rawValue, of: name), headers: headers(id: ""),
         maxBodyBytes: Int64(list.maxBytes), timeout: .seconds(600), idleTimeout: .seconds(10)))
-    guard answer.isSuccess || answer.status == 404 else { throw EdgeFailure("\(nodes[0]): HTTP \(answer.status)") }
+    guard answer.isSuccess || answer.status == 404 else {
+      let failure = EdgeFailure("\(nodes[0]): HTTP \(answer.status)")
+      let wait = downloadDelay.next(world.entropy, retryAfter: answer.retryAfter)
+      try await world.spawner.sleep(wait)
+      throw failure
+    }
+    downloadDelay.reset()
     return EdgeList.version(of: answer.body) == version ? answer.body : nil
   }
 

@@ -33,7 +33,6 @@ final class Filler {
   /// A step looks at no more files, so that a large plan does not hold up the loop.
   private static let filesAtOnce = 2048
   private static let requestLifetimeMilliseconds: Int64 = 12 * 3_600_000
-  private static let retryPause = Duration.seconds(3)
 
   private(set) var state = EdgeReport.FillState.noPlan
   private(set) var plan = EdgePlan()
@@ -41,6 +40,7 @@ final class Filler {
   private var next = 0
   private var seenLosses = 0
   private var failure: (any Error)?
+  private var delay = RetryDelay(first: .seconds(2), longest: .seconds(8))
   private var ledger = Ledger()
   private var savedLedger = Ledger()
   private let cache: EdgeCache
@@ -80,10 +80,15 @@ final class Filler {
       try await world.disk.replace(Self.ledgerFile, with: ledger.encoded)
     }
     guard stop == .failing, let failure else { return }
-    try await world.spawner.sleep(Self.retryPause)
+    try await backOff()
     next = 0
     self.failure = nil
     throw failure
+  }
+
+  private func backOff(retryAfter: Duration? = nil) async throws {
+    let wait = delay.next(world.entropy, retryAfter: retryAfter)
+    try await world.spawner.sleep(wait)
   }
 
   /// Fetches a few chunks.
@@ -124,6 +129,7 @@ final class Filler {
     let began = world.clock.now
     state = .filling
     guard await fetch(chunks, of: item) else { return nil }
+    delay.reset()
     ledger.bytes += bytes
     try await keepRate(bytes: bytes, since: began)
     return nil
@@ -164,6 +170,7 @@ final class Filler {
       for one in running { try await one.result().get() }
       return true
     } catch {
+      if let wait = (error as? EdgeFailure)?.retryAfter { try? await backOff(retryAfter: wait) }
       // The plan may have been replaced meanwhile.
       guard next < plan.items.count, plan.items[next].file == item.file else { return false }
       failure = error

@@ -63,6 +63,7 @@ final class Upstreams {
     var waiting = order(for: file)[...]
     var asked: [Upstream] = []
     var cause = "this edge has not checked in yet"
+    var retryAfter: Duration?
     while let upstream = waiting.popFirst(), let addresses = control.addresses {
       guard !asked.contains(upstream) else { continue }
       asked.append(upstream)
@@ -85,12 +86,16 @@ final class Upstreams {
         cause = "\(upstream.origin): \(failure)"
       case .incomplete(.success(let answer)):
         cause = "\(upstream.origin): HTTP \(answer.status)"
+        if let wait = answer.retryAfter {
+          retryAfter = wait
+          penalties.set(upstream.origin, clock.now + wait)
+        }
         // Only the nodes of the configuration are believed, so there is no chain of redirects.
         guard control.nodes.contains(upstream.origin), let holder = Self.redirection(in: answer) else { continue }
         waiting.insert(Upstream(origin: holder, tier: .origin), at: waiting.startIndex)
       }
     }
-    throw EdgeFailure("no upstream has \(file.name) (the last: \(cause))")
+    throw EdgeFailure("no upstream has \(file.name) (the last: \(cause))", retryAfter: retryAfter)
   }
 
   private func order(for file: PublishedFile) -> [Upstream] {

@@ -15,7 +15,7 @@ import World
 @testable import MediaStore
 
 final class FakeUpstream: Fetch, FetchTransfer {
-  enum Fault { case down, wrongBytes, cutOff, slow }
+  enum Fault { case down, wrongBytes, cutOff, slow, busy }
 
   static let node = "http://node"
   static let peer = "http://peer"
@@ -34,6 +34,7 @@ final class FakeUpstream: Fetch, FetchTransfer {
   var streamAnswer: EdgeStreamAnswer?
   /// The origin and the Range of each request for bytes.
   var ranges: [String] = []
+  var shedRequests = 0
   private let loop: TestLoop
 
   init(_ loop: TestLoop) {
@@ -80,6 +81,10 @@ final class FakeUpstream: Fetch, FetchTransfer {
   private func answer(_ request: FetchRequest) -> Result<FetchResponse, FetchFailure> {
     let origin = Self.origin(request)
     guard faults[origin] != .down else { return .failure(.unreachable("down")) }
+    if faults[origin] == .busy, request.url.contains("/media/") {
+      shedRequests += 1
+      return .success(FetchResponse(status: 503, headers: [FetchHeader("Retry-After", "10")], body: [], bodyBytes: 0))
+    }
     let (status, body) = request.url.contains("/media/") ? media(request, at: origin) : control(request)
     let date = FetchHeader("Date", HTTPDate.format(nowSeconds))
     return .success(FetchResponse(status: status, headers: [date], body: body, bodyBytes: Int64(body.count)))

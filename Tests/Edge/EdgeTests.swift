@@ -300,6 +300,16 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(stored.values.reduce(0) { $0 + $1.bytes.count } <= 5 * mebibyte)
   }
 
+  @Test func aFillWaitsForABusyNode() throws {
+    let bed = try EdgeBed { $0.faults[node] = .busy }
+    bed.plan((0..<5).map { _ in bed.publish(bytes: 1000) })
+    bed.pass(seconds: 9)
+    #expect(bed.upstream.shedRequests == 1)
+    bed.upstream.faults = [:]
+    bed.pass(seconds: 25)
+    #expect(bed.upstream.report.fillState == .complete)
+  }
+
   @Test func aMissingFileHoldsUpNoOther() throws {
     let bed = try EdgeBed(withPeer)
     let files = (0..<2).map { _ in bed.publish(bytes: 1000) }

@@ -10,7 +10,8 @@ import World
 public struct APIClient {
   /// Tells a refusal that asking again will not change from a node that is away.
   public static let finalStatus: Int32 = 2
-  private static let maxTries = 10
+  /// No retry is planned beyond this total of waits.
+  private static let patience = Duration.seconds(10)
 
   public let connection: Connection
   public let identity: Identity
@@ -78,7 +79,7 @@ public struct APIClient {
       "\(node) rejected the request for \(what) with HTTP"
         + " \(response.status)\(words.isEmpty ? "" : ": \(words)")\(advice)",
       status: isFinal ? Self.finalStatus : 1,
-      problem: json?["type"]?.string?.split(separator: ":").last.map(String.init))
+      problem: json?["type"]?.string?.split(separator: ":").last.map(String.init), retryAfter: response.retryAfter)
   }
 
   func advice(status: Int) -> String? {
@@ -92,15 +93,19 @@ public struct APIClient {
     _ request: FetchRequest, _ what: String, world: World, except lasting: String? = nil,
     progress: ((FetchProgress) -> Void)? = nil
   ) async throws -> JSON {
-    for _ in 1..<Self.maxTries {
+    var delay = RetryDelay()
+    var waited = Duration.zero
+    while true {
       do {
         return try await send(request, what, world: world, progress: progress)
       } catch let failure as CommandFailure where failure.status != Self.finalStatus {
         if let lasting, failure.problem == lasting { throw failure }
-        try await world.spawner.sleep(.seconds(1))
+        guard waited + (failure.retryAfter ?? .zero) <= Self.patience else { throw failure }
+        let wait = delay.next(world.entropy, retryAfter: failure.retryAfter)
+        waited += wait
+        try await world.spawner.sleep(wait)
       }
     }
-    return try await send(request, what, world: world, progress: progress)
   }
 }
 

@@ -96,7 +96,9 @@ public struct JobWatch<Report: JobReport> {
     let url = client.url("\(Report.path)/\(Command.inPath(last.id))")
     let goesOn = "the \(Report.noun) goes on in the background; its progress is at \(url)"
     var deadline: Instant?
+    var delay = RetryDelay()
     while !isInterrupted() {
+      var retryAfter: Duration?
       do {
         return try await send(FetchRequest(.get, url, headers: client.headers(world), timeout: Self.patience))
       } catch let failure as CommandFailure {
@@ -105,6 +107,7 @@ public struct JobWatch<Report: JobReport> {
             "\(client.node) has restarted, which ended the \(Report.noun): \(last.remainder); run the command again")
         }
         if failure.status == APIClient.finalStatus { throw CommandFailure("\(failure.message); \(goesOn)") }
+        retryAfter = failure.retryAfter
       }
       if let deadline, world.clock.now >= deadline {
         throw CommandFailure(
@@ -112,7 +115,7 @@ public struct JobWatch<Report: JobReport> {
             + " `marquee status`, and run the command again")
       }
       deadline = deadline ?? (world.clock.now + Self.patience)
-      try await world.spawner.sleep(Self.maxPause)
+      try await world.spawner.sleep(delay.next(world.entropy, retryAfter: retryAfter))
     }
     throw CommandFailure("interrupted; \(goesOn)", status: 130)
   }

@@ -19,10 +19,13 @@ struct EncodeWatch {
     var unanswered = 0
     var percent = 0
     var lastReason: String?
+    var delay = RetryDelay()
     while true {
+      var pause = Self.pollInterval
       do {
         let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
         unanswered = 0
+        delay.reset()
         let found = EncodeJob(response: answer)
         percent = found.progressPercent
         if try report(found, path) { return }
@@ -33,12 +36,14 @@ struct EncodeWatch {
       } catch let failure as CommandFailure where failure.problem == "busy" {
         // A film takes hours, and its job continues while the node sheds load.
         status.show("waiting for a busy node", percent: percent)
+        pause = delay.next(world.entropy, retryAfter: failure.retryAfter)
       } catch let failure as CommandFailure {
         // The job lives in the store, not in this connection: a node that restarts is asked again.
         unanswered += 1
-        if unanswered > 20 || failure.status == APIClient.finalStatus { throw failure }
+        if unanswered > 8 || failure.status == APIClient.finalStatus { throw failure }
+        pause = delay.next(world.entropy, retryAfter: failure.retryAfter)
       }
-      try await world.spawner.sleep(Self.pollInterval)
+      try await world.spawner.sleep(pause)
     }
   }
 

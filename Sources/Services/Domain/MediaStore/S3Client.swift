@@ -23,9 +23,6 @@ public struct S3Client {
     let host: String
   }
 
-  /// The longest wait before the first retry. It doubles with each further one.
-  private static let firstBackoffMilliseconds: UInt64 = 500
-
   private let world: World
   private let fetch: any Fetch
   private let url: String
@@ -84,12 +81,13 @@ public struct S3Client {
   private func sendWithRetries(_ unsigned: FetchRequest) async -> Result<FetchResponse, FetchFailure> {
     var request = unsigned
     var retries = 0
+    var delay = RetryDelay(first: .milliseconds(300), longest: .seconds(60))
     while true {
       request.signing = FetchSigning(service: "s3", region: region, keys: keys())
       let result = await suspend { fetch.start(request, progress: nil, completion: $0) }
       guard retries + 1 < maxAttempts, Self.isTransient(result, of: request.method) else { return result }
-      let half = (Self.firstBackoffMilliseconds << retries) / 2
-      do { try await world.spawner.sleep(.milliseconds(half + world.entropy.below(half))) } catch { return result }
+      let wait = delay.next(world.entropy, retryAfter: (try? result.get())?.retryAfter)
+      do { try await world.spawner.sleep(wait) } catch { return result }
       retries += 1
     }
   }
