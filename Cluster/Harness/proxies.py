@@ -44,16 +44,17 @@ class Proxies:
         text = re.sub(r" :?443 ", f" {self.address}:{urlsplit(url).port or 443} ", text)
         text = text.replace("tv.example.org", urlsplit(self.site).hostname or "")
         text = text.replace("media.example.org", urlsplit(self.media).hostname or "")
-        return re.sub("/etc/marquee-proxy|/var/lib/nginx", str(self.folder), text)
+        return re.sub("/etc/marquee-proxy|/var/(lib|log)/nginx", str(self.folder), text)
 
     def configuration(self, program: str) -> str:
         if program == "haproxy":
             text = re.sub(r" +(user|group) haproxy\n", "", self.adapted("haproxy.cfg", self.site))
+            text = text.replace("/dev/log", "stdout")
             return re.sub(r"(?m)^backend .*\n", rf"\g<0>    source {self.source}\n", text)
         if program == "caddy":
             # Caddy 2.6 cannot choose its source address, so the nodes do not take it for a proxy.
             options = ["admin off", "auto_https disable_redirects", "grace_period 1s", f"default_bind {self.address}"]
-            return "\n".join(["{", *options, "}", self.adapted("Caddyfile", self.site)])
+            return self.adapted("Caddyfile", self.site).replace("{", "\n".join(["{", *options]), 1)
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
         lines = ["user root;" if os.getuid() == 0 else "", "daemon off; pid nginx.pid; error_log stderr; events {}"]
         lines += ["http {", f"access_log access.log; proxy_bind {self.source};"]

@@ -72,6 +72,7 @@ def test_a_damaged_file_is_never_served_and_is_healed(directory):
         flip(files[0])
         flip(files[1])
         expect(request("GET", url)[0] == 503, "without a good copy it is not refused")
+        expect(request("GET", url, headers={"Marquee-Can-Retry": "1"})[0] == 421, "a balancer is not sent elsewhere")
         cluster.start(3)
         wait_until(lambda: request("GET", url)[0] == 200, 60, "it is healed once a good copy is back")
         expect_whole([url])

@@ -26,14 +26,20 @@ class Handler(BaseHTTPRequestHandler):
         node = self.server
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         status = 200
-        if self.path == "/quorum" or (self.path == "/ready?quorum=1" and node.state != "previous-release"):
+        if node.state == "starved":
+            time.sleep(2.5)
+        elif self.path.endswith("?shed"):
+            node.runs += 1
+            status = 503
+        elif self.path == "/quorum" or (self.path == "/ready?quorum=1" and node.state != "previous-release"):
             status = 200 if node.state == "well" else 404
         elif self.path == "/ready":
             status = 503 if node.state == "not-ready" else 200
         elif self.path.startswith("/assets/"):
             status = 200 if self.path.endswith(node.server_address[0]) else 404
         elif self.path.startswith("/media/"):
-            status = 200 if node.state == "well" else 503
+            refusal = 421 if "Marquee-Can-Retry" in self.headers else 503
+            status = 200 if node.state == "well" else refusal
         elif self.path.startswith("/api/"):
             if node.state in ("no-quorum", "not-ready") and "Marquee-Can-Retry" in self.headers:
                 status = 421
@@ -43,6 +49,7 @@ class Handler(BaseHTTPRequestHandler):
         if self.path.endswith("/crash") and status != 421:
             return
         self.send_response(status)
+        self.send_header("X-Request-Id", f"id-{status}")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(b"" if self.command == "HEAD" else body)
@@ -112,6 +119,32 @@ def test_a_change_arrives_whole_and_once(nodes):
     nodes[0].server_close()
     assert {request("POST", f"{SITE}/api/v1/sessions", b"whole")[2] for _ in range(6)} == {b"whole"}
     assert sum(node.runs for node in nodes) == 6
+
+
+def test_overload_takes_no_last_node_out_and_is_not_multiplied(nodes):
+    set_states(nodes, "well", "well", "well")
+    shed = [("GET", "api/v1/home"), ("GET", "media/a"), ("GET", "assets/a"), ("PUT", "api/v1/playback/heartbeat")]
+    assert {request(method, f"{SITE}/{path}?shed")[0] for method, path in shed} == {503}
+    assert sum(node.runs for node in nodes) == len(shed)
+    for _ in nodes:
+        request("POST", f"{SITE}/api/v1/crash", {})
+    assert request("GET", f"{SITE}/media/a")[0] == 200
+    set_states(nodes, "starved", "starved", "starved")
+    assert {request("GET", f"{SITE}/media/a")[0] for _ in nodes} == {200}
+
+
+def test_logs_have_the_request_id_and_the_node_but_no_secret(nodes, directory, program):
+    def logs():
+        return "".join(file.read_text() for file in directory.glob("cluster/proxy/*.log"))
+
+    paths = ["media/secret/a", "media/secret/crash", "api/v1/device-codes/secret", "activate?code=secret"]
+    for origin, path in itertools.product((SITE, MEDIA) if program == "nginx" else (SITE,), paths):
+        request("GET", f"{origin}/{path}", token="secret", headers={"Referer": "/secret", "Cookie": "a=secret"})
+    request("GET", f"{SITE}/api/v1/home?shed")
+    (line,) = wait_until(lambda: [line for line in logs().splitlines() if "id-503" in line], 10, "the ID is logged")
+    assert "/api/v1/home" in line
+    assert f"{PRIVATE}.0." in line
+    assert "secret" not in logs().replace(str(directory), "")
 
 
 def test_assets_and_media_come_from_the_node_that_can_serve_them(nodes, program):

@@ -5,8 +5,6 @@ import Web
 
 /// Loop-bound.
 struct HealthGate {
-  /// A load balancer sends it to say that it would try another node after a 421.
-  private static let retryHeader = "marquee-can-retry"
   private static let probes: Set<String> = ["health", "ready", "quorum"]
   private static let wrongClock = Problem(
     503, "unavailable", "The node's clock is wrong", "It is too far from the other nodes'. Try another node.",
@@ -23,7 +21,7 @@ struct HealthGate {
     let area = head.target.segments.first
     if area == "assets" { return nil }
     // Without a body, so that a balancer which intercepts it can keep the connection.
-    if isClockWrong || area == "api", head.value(of: Self.retryHeader) != nil { return WebResponse(421) }
+    if isClockWrong || area == "api", head.canRetryElsewhere { return WebResponse(421) }
     return isClockWrong ? Self.wrongClock.response : nil
   }
 

@@ -6,6 +6,9 @@ import HTTP
 import World
 
 extension RequestHead {
+  /// Whether a load balancer would try another node after a 421.
+  public var canRetryElsewhere: Bool { value(of: "marquee-can-retry") != nil }
+
   private static let maxHops = 16
 
   /// Nil without the header, when the request is the proxy's own.

@@ -75,7 +75,7 @@ public final class DeliveryService: Service {
   /// Published files, for players.
   private var mediaRoute: Route {
     Route(
-      .get, MediaPath.published("{path...}").text, access: .open, importance: .playback, operation: "media",
+      .get, MediaPath.published("{path...}").text, access: .open, priority: .streaming, operation: "media",
       summary:
         "Returns a published file (manifest, playlist or segment) at a URL from a playback manifest or from another"
         + " published file. Supports range requests.",
@@ -89,18 +89,29 @@ public final class DeliveryService: Service {
       ],
       result: .binary
     ) { request in
-      let grant = try await self.admit(request)
-      if grant.playback == MediaAddresses.fillPlayback { return try await self.fill(grant, request) }
-      if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await self.licences.fetch(grant) }
-      let files = request.arrival.isBalanced ? self.relayed : self.files
-      let response = try await files.serve(grant, request.head, steering: self.steering(request, grant))
-      return try await self.gate.charge(response, to: grant, for: request.head)
+      do {
+        return try await self.serveMedia(request)
+      } catch {
+        // Another node may reach what this one cannot. Repeating a shed request would only add to the load.
+        let problem = Problem(error)
+        guard request.head.canRetryElsewhere, problem.status == 503, problem.name != "busy" else { throw error }
+        return WebResponse(421)
+      }
     }
+  }
+
+  private func serveMedia(_ request: WebRequest) async throws -> WebResponse {
+    let grant = try await admit(request)
+    if grant.playback == MediaAddresses.fillPlayback { return try await fill(grant, request) }
+    if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await licences.fetch(grant) }
+    let source = request.arrival.isBalanced ? relayed : files
+    let response = try await source.serve(grant, request.head, steering: steering(request, grant))
+    return try await gate.charge(response, to: grant, for: request.head)
   }
 
   private var accessRoute: Route {
     Route(
-      .get, "/api/v1/media-access/{path...}", access: .open, importance: .playback, operation: "mediaAccess",
+      .get, "/api/v1/media-access/{path...}", access: .open, priority: .streaming, operation: "mediaAccess",
       summary: "Tells a CDN whether a media URL is valid now. path is what follows /media/ in it.",
       answers: [
         (204, "The URL is valid."), (403, "The URL is invalid, has expired, or is not for a cache."),
@@ -148,7 +159,7 @@ public final class DeliveryService: Service {
   private var licenceRoute: Route {
     Route(
       .post, MediaPath.published("{path...}").text, access: .open, maxBodyBytes: UInt64(Licences.maxChallengeBytes),
-      importance: .playback, operation: "drmLicence",
+      priority: .streaming, operation: "drmLicence",
       summary: "Returns a DRM licence at a manifest's drm.license_url: ClearKey JSON, or the licence server's reply.",
       body: .binary, query: [RouteField("system", .oneOf(DRMSystem.allCases.map(\.rawValue)), isRequired: false)],
       answers: [
@@ -233,7 +244,7 @@ public final class DeliveryService: Service {
   /// Unchecked: who asks checks it, and two that are both damaged do not wait for each other.
   private var fetchRoute: Route {
     Route(
-      .get, MediaPath.copy("{path...}").text, access: .node, operation: "fetchMedia",
+      .get, MediaPath.copy("{path...}").text, access: .node, priority: .streaming, operation: "fetchMedia",
       summary: "Returns a published file to a node whose own copy is damaged or missing.",
       answers: [(200, "The file."), (404, "No such file on this node.")], result: .binary
     ) { request in
