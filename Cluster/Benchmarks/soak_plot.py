@@ -80,14 +80,19 @@ def draw_panel(panel: Panel, samples: list[Sample], bottom: int) -> list[str]:
 
 
 def plot(samples: list[Sample]) -> str:
-    height = PANEL_HEIGHT * len(PANELS) + 24
+    panels = [draw_panel(panel, samples, PANEL_HEIGHT * number - 18) for number, panel in enumerate(PANELS, 1)]
+    return document("Disk space, memory and read cost during a soak", panels, "Minutes")
+
+
+def document(title: str, panels: list[list[str]], unit: str) -> str:
+    height = PANEL_HEIGHT * len(panels) + 24
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}"'
         ' font-family="sans-serif" font-size="12">',
-        "<title>Disk space, memory and read cost during a soak</title>",
+        f"<title>{title}</title>",
         f'<rect width="{WIDTH}" height="{height}" fill="#fff"/>',
     ]
-    for number, panel in enumerate(PANELS, 1):
-        parts += draw_panel(panel, samples, PANEL_HEIGHT * number - 18)
-    parts += [text((LEFT + RIGHT) / 2, height - 8, "Minutes", "middle"), "</svg>\n"]
+    for panel in panels:
+        parts += panel
+    parts += [text((LEFT + RIGHT) / 2, height - 8, unit, "middle"), "</svg>\n"]
     return "\n".join(parts)

@@ -4,6 +4,7 @@ The load is of our own making, not latte's: requests go out sixteen at a time in
 all are answered, so each turn of the node's loop has the same to do in each run, and two builds can be compared to a
 percent. Rows are few enough for the store not to compact meanwhile.
 """
+import os
 import re
 import shutil
 import socket
@@ -11,7 +12,8 @@ import struct
 import subprocess
 from pathlib import Path
 
-from cluster import MARQUEE, Cluster, address, expect, request, wait_until
+import cluster as harness
+from cluster import Cluster, address, expect, request, wait_until
 
 BATCH = 16
 KEYS, COLD_KEYS = 1_000, 4_800
@@ -139,12 +141,14 @@ def counted(directory, cluster, nodes, consistency):
     out = directory / f"callgrind.out-{nodes}"
     # valgrind gives up over the debug information that Swift writes, so it is given a copy without.
     binary = directory / "marquee-stripped"
-    subprocess.run(["strip", "--strip-debug", "-o", str(binary), str(MARQUEE)], check=True)
+    subprocess.run(["strip", "--strip-debug", "-o", str(binary), str(harness.MARQUEE)], check=True)
     log = open(directory / "callgrind.log", "w")
     node = subprocess.Popen(
         ["valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={out}",
          f"--toggle-collect={TIMERS}", f"--toggle-collect={JOBS}", "--collect-atstart=yes", str(binary), "serve",
          "--config", str(cluster.directory / "node-1" / "marquee.yaml")],
+        # With the usual slice, callgrind's slowness would move requests to a timer, where nothing is counted.
+        env={**os.environ, "MARQUEE_TIME_SLICE_US": "60000000"},
         stdout=log, stderr=log, stdin=subprocess.DEVNULL)
     figures = {}
     try:
