@@ -22,6 +22,11 @@ def test_staff_do_what_their_roles_permit(directory):
         trail = cluster.marquee("audit", *secret)
         actions = {tuple(line[line.index("staff:"):].split()[:2]) for line in trail.splitlines() if "staff:" in line}
         expect(actions == {("staff:cleo", "importTitles"), ("staff:sam", "setPlan")} and "sesame" not in trail, trail)
+        assert "setPlan" in cluster.marquee("audit", "--from", "2020-01-01", "--who", "sam", *secret).splitlines()[-1]
+        hired = ["audit", "--operation", "putStaff", *secret]
+        first = cluster.marquee(*hired, "--limit", "2")
+        rest = cluster.marquee(*hired, first.split()[-1])
+        assert "olga" in first and "/cleo" not in first and "/cleo" in rest and len(rest.splitlines()) == 1
         cluster.marquee("staff", "remove", "sam", *node, token=token)
         done = cluster.run("staff", "sign-in", "sam", *node, typed="open sesame\n")
         expect(done.returncode != 0 and "Sign-in failed" in done.stderr, f"after he was removed: {done}")

@@ -1,4 +1,4 @@
-// `marquee filter` and `marquee audit`: what operators do to clients' requests, and what they have changed.
+// `marquee filter`: what operators do to clients' requests.
 
 import Base
 import CLI
@@ -32,15 +32,6 @@ extension Command {
       .remote(["filter", "remove"], "Removes a request filter.", positions: ["NAME"]) { arguments in
         _ = try operate(.delete, "/filters/\(inPath(arguments.words[0]))", arguments, "the filter")
         return CommandResult(.object(["removed": .string(arguments.words[0])]), "removed: \(arguments.words[0])")
-      },
-      .remote(
-        ["audit"], "Shows one day's audit trail of staff actions.",
-        options: [OptionRule(name: "--days-back", value: "N", help: "Which day: 0 is today (default), 1 is yesterday.")]
-      ) { arguments in
-        let path = "/audit?days_back=\(inPath(arguments.text("--days-back") ?? "0"))"
-        let trail = try operate(.get, path, arguments, "the audit trail")
-        let changes = APIList<AuditEntry>(response: trail).items
-        return CommandResult(trail, changes.isEmpty ? "nothing was changed" : FilterText.changes(changes))
       },
     ]
   }
@@ -78,12 +69,5 @@ enum FilterText {
     if let target = filter.target { action += " to \(target)" }
     let whose = filter.subject.map { " of \($0)" } ?? ""
     return "\(filter.name)  \(action)  \(filter.operation ?? "all")\(whose)  \(filter.percent)%"
-  }
-
-  static func changes(_ changes: [AuditEntry]) -> String {
-    let rows = changes.map {
-      [TextTable.time($0.atMilliseconds), "\($0.status)", $0.who, $0.operation, $0.about, $0.what ?? ""]
-    }
-    return TextTable.lines(rows).joined(separator: "\n")
   }
 }

@@ -3,7 +3,6 @@
 import Base
 import CLI
 import Connect
-import Data
 import Licensing
 import LocalSystem
 import Titles
@@ -74,18 +73,6 @@ extension Command {
     _ method: FetchMethod, _ path: String, _ arguments: Arguments, body: FetchBody = .none
   ) throws -> JSON {
     try operate(method, "/licences/\(inPath(arguments.words[0]))\(path)", arguments, "the licence", body: body)
-  }
-
-  /// An option's time, milliseconds since 1970.
-  static func time(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int64? {
-    guard let text = arguments.text(option) else { return nil }
-    // 30 February would be taken for the 28th.
-    let day = String(text.prefix(10))
-    let midnight = try? CQLType.timestamp.value(fromText: day)
-    guard let bytes = try? CQLType.timestamp.value(fromText: text), let time = Values.integer(bytes),
-      Int(text) != nil || midnight.map({ CQLType.timestamp.text(of: $0).hasPrefix(day) }) != false
-    else { throw CommandFailure("\(option) must be a time such as 2026-12-24 or 2026-12-24T18:00Z, not \(text)") }
-    return time
   }
 
   private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> CommandResult {

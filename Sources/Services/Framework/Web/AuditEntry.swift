@@ -3,6 +3,7 @@
 public struct AuditEntry: APIListItem, Sendable {
   public static let blank = Self()
   public static let listName = "changes"
+  public static let maxPerPage = 500
   public var atMilliseconds: Int64 = 0
   public var status: Int64 = 0
   public var who = ""
@@ -13,9 +14,9 @@ public struct AuditEntry: APIListItem, Sendable {
   public mutating func list(_ field: inout APIFields) {
     field("at_ms", &atMilliseconds)
     field("status", &status)
-    field("who", &who, "The token's subject.")
+    field("who", &who, "The token's subject, or the CQL role.")
     field("operation", &operation)
     field("about", &about)
-    field("what", &what, "The request body.")
+    field("what", &what, "The request body, or the CQL client's IP address.")
   }
 }

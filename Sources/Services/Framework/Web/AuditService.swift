@@ -1,5 +1,5 @@
-// What staff have done, who, and when: each change of theirs, and each look at a customer's account, is noted in the
-// node's log and in the store, where no node's end takes it away.
+// The audit log: staff's changes, their looks at customers' accounts, and audited CQL statements. Each entry goes to
+// the node's log and to the store.
 
 import Base
 import HTTP
@@ -17,8 +17,10 @@ extension AdmittedRequest {
 
 /// Loop-bound.
 public final class AuditService {
-  private static let maxBodyBytes = 2000
-  private static let maxShown = 500
+  private static let maxFieldBytes = 2000
+  private static let rowsPerRead = 500
+  /// Bounds the work for one page, however few entries match.
+  private static let maxReadsPerPage = 16
 
   private let session: AvailableSession
   private let world: World
@@ -32,42 +34,74 @@ public final class AuditService {
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) { options.audit = self }
 
-  private static func day(of milliseconds: Int64) -> Int64 { milliseconds / 86_400_000 }
-
   /// Notes a request that was served; whoever asked is answered whether or not the store takes it.
   func note(_ request: WebRequest, of route: Route, status: Int) async {
     let byPassword = RequestContext.current?.staffName.map { Bearer.staffPrefix + $0 }
     let who = byPassword ?? request.bearer?.subject ?? ""
     let secrets = byPassword == nil ? ["password"] : ["password", "code"]
     let about = RequestContext.current?.subject ?? route.path(with: request.parameters)
-    logger.info(
-      "staff action", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
-    let id = world.timeUUIDs.next()
-    let what = request.json.json.members.map { members in
-      let body = JSON.object(members.filter { !secrets.contains($0.key) })
-      return String(decoding: body.utf8.prefix(Self.maxBodyBytes), as: UTF8.self)
-    }
-    _ = try? await session.execute(
-      "INSERT INTO marquee.audit (day, id, who, operation, about, what, status) VALUES (?, ?, ?, ?, ?, ?, ?)",
-      [
-        .int(Self.day(of: TimeUUIDs.milliseconds(of: id) ?? 0)), .uuid(id), .text(who), .text(route.operation),
-        .text(about),
-        .text(what), .int(Int64(status)),
-      ])
+    let body = request.json.json.members.map { JSON.object($0.filter { !secrets.contains($0.key) }) }
+    await add(AuditEntry(status: Int64(status), who: who, operation: route.operation, about: about, what: body?.text))
   }
 
-  /// - Parameter daysBack: 0: today's, by Greenwich.
-  func entries(daysBack: Int64) async throws(QueryFailure) -> [AuditEntry] {
-    let rows = try await session.execute(
-      "SELECT id, who, operation, about, what, status FROM marquee.audit WHERE day = ? LIMIT \(Self.maxShown)",
-      [.int(Self.day(of: world.clock.wallMicroseconds / 1000) - daysBack)])
-    return try rows.map { row throws(QueryFailure) in
-      let id: UUID = try row.required("id")
-      return AuditEntry(
-        atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, status: try row.required("status"),
-        who: try row.optional("who") ?? "", operation: try row.optional("operation") ?? "",
-        about: try row.optional("about") ?? "", what: try row.optional("what"))
+  /// Notes an action that did not come by HTTP.
+  /// - Parameter status: the HTTP status that is closest to its outcome.
+  public func note(
+    actor: String, address: String, operation: String, target: String, statement: String? = nil, status: Int
+  ) async {
+    var details = [JSON.Member("address", .string(address))]
+    if let statement { details.append(JSON.Member("statement", .string(statement))) }
+    let what = JSON.object(details).text
+    await add(
+      AuditEntry(status: Int64(status), who: actor, operation: operation, about: target, what: what),
+      logging: [("address", address), ("statement", statement ?? "")])
+  }
+
+  private func add(_ entry: AuditEntry, logging facts: [(String, String)] = []) async {
+    var logger = logger
+    logger.context += facts
+    func cut(_ text: String) -> String { String(decoding: text.utf8.prefix(Self.maxFieldBytes), as: UTF8.self) }
+    logger.info(
+      "staff action",
+      ["operation": entry.operation, "about": cut(entry.about), "by": cut(entry.who), "status": "\(entry.status)"])
+    let id = world.timeUUIDs.next()
+    let insert = SimpleStatement(
+      "INSERT INTO marquee.audit (day, id, who, operation, about, what, status) VALUES (?, ?, ?, ?, ?, ?, ?)",
+      [
+        .int(AuditQuery.day(of: TimeUUIDs.milliseconds(of: id) ?? 0)), .uuid(id), .text(cut(entry.who)),
+        .text(entry.operation), .text(cut(entry.about)), .text(entry.what.map(cut)), .int(entry.status),
+      ])
+    // With a context of its own, so that the entry is stored even if the client has left or its deadline has passed.
+    let write = RequestContext(id: "").starting { world.spawner.begin { try await self.session.write(insert) } }
+    do { try await write.result().get() } catch {
+      if (error as? QueryFailure)?.saysSchemaIsMissing == true { return }
+      logger.warning("an audit entry could not be stored", ["operation": entry.operation, "why": "\(error)"])
     }
+  }
+
+  private func page(of query: AuditQuery) async throws(QueryFailure) -> APIPage<AuditEntry> {
+    var query = query
+    var entries: [AuditEntry] = []
+    for _ in 0..<Self.maxReadsPerPage where !query.isFinished {
+      let rows = try await session.execute(
+        "SELECT id, who, operation, about, what, status FROM marquee.audit WHERE day = ? AND id >= ? AND id < ?"
+          + " LIMIT \(Self.rowsPerRead)",
+        [.int(query.day), .uuid(TimeUUIDs.first(atMilliseconds: query.fromMilliseconds)), .uuid(query.before)])
+      for row in rows {
+        let id: UUID = try row.required("id")
+        let entry = AuditEntry(
+          atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, status: try row.required("status"),
+          who: try row.optional("who") ?? "", operation: try row.optional("operation") ?? "",
+          about: try row.optional("about") ?? "", what: try row.optional("what"))
+        if query.matches(entry) {
+          if entries.count == query.limit { return APIPage(entries, nextCursor: query.cursor) }
+          entries.append(entry)
+        }
+        query.before = id
+      }
+      if rows.count < Self.rowsPerRead { query.day -= 1 }
+    }
+    return APIPage(entries, nextCursor: query.cursor)
   }
 }
 
@@ -76,13 +110,14 @@ extension AuditService: Service {
     [
       Route(
         .get, "/audit", access: .operations, listener: .admin, operation: "audit",
-        summary: "Returns one day of the audit log of staff actions.",
-        query: [RouteField("days_back", .integer, isRequired: false, "Days before today (UTC). Default: 0.")],
-        answers: [(200, "The entries, newest first."), (400, "days_back is not an integer from 0 to 400.")],
-        result: .response(APIList<AuditEntry>.self)
+        summary: "Lists the audit log, by default today's.", query: AuditQuery.fields,
+        answers: [
+          (200, "The entries, newest first. A page may be short or empty; only the last has no next_cursor."),
+          (400, "A parameter is invalid."),
+        ], result: .response(APIPage<AuditEntry>.self)
       ) { request in
-        let days = try request.query.optional("days_back")?.integer(in: 0...400) ?? 0
-        return WebResponse(APIList(try await self.entries(daysBack: days)))
+        let query = try AuditQuery(request.query, nowMilliseconds: self.world.clock.wallMilliseconds)
+        return WebResponse(try await self.page(of: query))
       }
     ]
   }
