@@ -6,8 +6,13 @@ import Sessions
 import World
 
 /// A failure with words for clients.
-public protocol ProblemConvertible: Error {
+public protocol ProblemConvertible: Error, CustomStringConvertible {
   var problem: Problem { get }
+}
+
+extension ProblemConvertible {
+  /// For logs.
+  public var description: String { problem.text }
 }
 
 extension Problem: ProblemConvertible {

@@ -35,6 +35,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
 }
 
 extension EncodingFailure: ProblemConvertible {
+  public var description: String { if case .store(let failure) = self { failure.message } else { problem.text } }
+
   public var problem: Problem {
     switch self {
     case .noUpload:

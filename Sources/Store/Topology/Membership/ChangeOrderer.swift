@@ -25,6 +25,8 @@ final class ChangeOrderer {
   private let metadata: Metadata
   private let world: World
   private let log: Logger
+  /// The log is replayed at each start. Changes up to this epoch are not news.
+  private let epochAtStart: UInt32
   /// Changes that are applied but have not reached all live nodes.
   private var undelivered: [UUID] = []
   private var isDelivering = false
@@ -43,6 +45,7 @@ final class ChangeOrderer {
     self.metadata = metadata
     self.world = world
     self.log = log
+    epochAtStart = metadata.snapshot.epoch
   }
 
   /// Takes a change from this node or another. Only the leader proposes it.
@@ -92,7 +95,9 @@ final class ChangeOrderer {
   func decided(_ bytes: [UInt8]) {
     guard let (id, outcome) = machine.apply(bytes), let state = machine.state else { return }
     if (clusterLog.core?.log.entries.count ?? 0) > Self.maxEntries { clusterLog.compact(state: state.encoded) }
-    if outcome == .changed { log.info("schema changed", ["epoch": "\(state.cluster.epoch)"]) }
+    if outcome == .changed, state.cluster.epoch > epochAtStart {
+      log.info("schema changed", ["epoch": "\(state.cluster.epoch)"])
+    }
     settled(id, outcome)
   }
 

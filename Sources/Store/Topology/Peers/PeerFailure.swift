@@ -17,6 +17,19 @@ public enum PeerFailure: Error, Equatable, Sendable {
   case failed(String)
 }
 
+extension PeerFailure: CustomStringConvertible {
+  public var description: String {
+    switch self {
+    case .unreachable: "unreachable"
+    case .overloaded: "overloaded"
+    case .outdated: "outdated"
+    case .expired: "expired"
+    case .unknown(let text): "unknown: \(text)"
+    case .failed(let text): "failed: \(text)"
+    }
+  }
+}
+
 extension PeerFailure: ByteCodable {
   public static let maxTextBytes = 4096
 

@@ -185,6 +185,7 @@ private var table: RouteTable {
   @Test func whatHandlersThrow() throws {
     struct Odd: Error {}
     struct Known: ProblemConvertible { var problem: Problem { Problem(409, "x", "y") } }
+    #expect("\(Known())" == "y" && "\(Problem.busy("Wait."))" == "The node is busy: Wait.")
     let errors: [(any Error, Int)] = [
       (Problem(418, "x", "y"), 418), (HTTPRefusal(413, "big"), 413), (Odd(), 500), (Known(), 409),
       (QueryFailure.invalid("secret"), 500),
