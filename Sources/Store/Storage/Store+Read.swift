@@ -4,8 +4,6 @@ import Base
 import Data
 
 extension Store {
-  /// An entry takes as long as so many bytes do.
-  private static let entryWorkBytes = 256
   /// A partition whose read takes more has its files rewritten: a row of it has been overwritten thousands of times.
   private static let maxSkippingWork: Int64 = 20_000
 
@@ -54,8 +52,7 @@ extension Store {
   private func readOne(_ command: ReadCommand, _ key: PartitionKey) throws(StorageFailure) -> ReadResponse {
     if let cached = cache.find(key, command) {
       counters.cachedReads += 1
-      readWork.bytes += cached.bytes
-      return cached.response
+      return cached
     }
     var prefix = keyBuffer
     keyBuffer = []
@@ -150,7 +147,9 @@ extension Store {
     if dead.overdue >= options.urgentDeadEntries, let tokens = dead.overdueTokens {
       compactor.onOverdue(incarnation, tokens)
     }
-    if dead.removable >= options.urgentDeadEntries, let first = dead.first, let last = dead.last {
+    let isRecurring =
+      run.table.reads >= 16 && min(dead.removable, Int(run.table.tombstonesPerRead)) >= options.recurringDeadEntries
+    if isRecurring || dead.removable >= options.urgentDeadEntries, let first = dead.first, let last = dead.last {
       let span = KeySpan(incarnation: incarnation, first).joined(KeySpan(incarnation: incarnation, last))
       compactor.enqueue(span, isUrgent: true)
     }
@@ -158,7 +157,6 @@ extension Store {
 
   private func finish(_ run: inout ReadRun) -> ReadResponse {
     counters.versionsMerged += UInt64(run.versionsMerged)
-    readWork.bytes += run.responseBytes + run.partitions.reduce(0) { $0 + $1.entries.count } * Self.entryWorkBytes
     for fold in run.folds { merger.carryOut(fold) }
     return ReadResponse(
       partitions: run.partitions, hasMore: run.hasMore, statedEnd: run.hasMore ? run.statedEnd : nil)

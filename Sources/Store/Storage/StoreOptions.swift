@@ -49,6 +49,8 @@ public struct StoreOptions: Sendable {
   var rewriteBytes = 16 << 20
   /// A read that meets so many dead entries has them compacted, or asks for the repair that allows it.
   public var urgentDeadEntries = 200
+  /// So many are compacted if the table's average read meets as many, as with a queue that is polled.
+  var recurringDeadEntries = 50
   /// A sample asks for a repair only if it has so many bytes of tombstones that are older than the table's grace.
   public var minOverdueBytes = 8 << 10
   /// The scrubber's pauses: for each 2 MiB of a table, and after all tables.

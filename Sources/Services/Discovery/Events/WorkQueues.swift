@@ -40,8 +40,10 @@ final class WorkQueues<Message: ByteCodable> {
   private final class Owned {
     var pending: [Key: Item] = [:]
     var pendingBytes = 0
-    /// Microseconds since 1970, from which the next poll reads.
+    /// Microseconds since 1970, from which the next look back reads.
     var from: Int64
+    /// The same for the polls in between. Nil before the first.
+    var recent: Int64?
     var savedMinute: Int64
     var lastLookBack: Instant
     var lookBacks: Int64 = 0
@@ -62,7 +64,9 @@ final class WorkQueues<Message: ByteCodable> {
   /// The limit for one queue. Further messages stay in the store until these are done.
   private static var maxPendingBytes: Int { 16 << 20 }
   private static var itemOverheadBytes: Int { 128 }
-  /// Each poll reads so far back, for messages that were slow to arrive.
+  /// Each poll overlaps the last by only this much, since finished messages are tombstones.
+  private static var pollOverlapMicroseconds: Int64 { 3_000_000 }
+  /// Each look back reads so far back, for messages that were slow to arrive.
   private static var overlapMicroseconds: Int64 { 300_000_000 }
   /// Still later ones come by hints or repair. One hour of the backlog is read again this often.
   private static var lookBackInterval: Duration { .seconds(60) }
@@ -84,7 +88,7 @@ final class WorkQueues<Message: ByteCodable> {
     self.world = world
     trimmer = QueueTrimmer(
       table: "marquee.count_queues", partition: "kind = ? AND queue = ? AND hour = ?", order: .bigint("at"),
-      session: session)
+      session: session, trimsOwnStore: true)
   }
 
   /// - Parameter messages: each with a number that chooses its queue.
@@ -123,20 +127,24 @@ final class WorkQueues<Message: ByteCodable> {
     let state = try await state(of: queue)
     let began = world.clock.wallMicroseconds
     let now = Hour(atMilliseconds: began / 1000)
-    let first = max(Hour(atMilliseconds: min(state.from, began) / 1000), now - backlogHours)
+    let looksBack = world.clock.now - state.lastLookBack >= Self.lookBackInterval
+    let recent = looksBack ? nil : state.recent
+    let from = recent ?? state.from
+    let first = max(Hour(atMilliseconds: min(from, began) / 1000), now - backlogHours)
     var reached = began
     for hour in first.number...now.number {
-      guard let stop = try await read(Hour(number: hour), from: state.from, of: queue, into: state) else { continue }
+      guard let stop = try await read(Hour(number: hour), from: from, of: queue, into: state) else { continue }
       reached = stop
       break
     }
-    if world.clock.now - state.lastLookBack >= Self.lookBackInterval {
+    if looksBack {
       _ = try await read(now - state.lookBacks % backlogHours, from: 0, of: queue, into: state)
       state.lastLookBack = world.clock.now
       state.lookBacks += 1
     }
     guard !RequestContext.hasLackedQuorum else { return }
-    state.from = min(reached, began - Self.overlapMicroseconds)
+    state.recent = min(reached, began - Self.pollOverlapMicroseconds)
+    if recent == nil { state.from = min(reached, began - Self.overlapMicroseconds) }
     let minute = state.pending.keys.reduce(state.from) { min($0, $1.at) } / 60_000_000
     guard minute >= state.savedMinute + CountCursors.maxUnsavedMinutes else { return }
     try await CountCursors(session: session).save(minute, as: name(of: queue))

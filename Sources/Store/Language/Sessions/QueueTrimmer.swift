@@ -1,8 +1,9 @@
-// Keeps a table that serves as a queue from collecting tombstones on an external store. Cassandra logs a warning for
-// each read that meets 1,000 of them, and fails it at 100,000. One range tombstone over the finished rows hides theirs.
+// Keeps a table that serves as a queue from collecting tombstones. Cassandra logs a warning for each read that meets
+// 1,000 of them, and fails it at 100,000. One range tombstone over the finished rows hides theirs, and lets compaction
+// drop them without waiting for the table's grace period.
 //
 // It must not hit a row that still waits. So it ends before the first row that any replica has, and is dated back
-// further than a write can be under way, by the slower of this node's clock and the store's.
+// further than a write can be under way, by the slower of two clocks.
 
 import Base
 import Ring
@@ -19,8 +20,14 @@ public final class QueueTrimmer {
     case expendable
   }
 
+  private struct Untrimmed {
+    var removals = 0
+    var notBefore = Instant(nanoseconds: .min)
+  }
+
   private static let margin = Duration.seconds(30)
-  private static let removalsPerTrim = 100
+  private static let removalsPerExternalTrim = 100
+  private static let removalsPerOwnTrim = 25
   private static let patience = Duration.seconds(1)
 
   private let table: String
@@ -28,11 +35,17 @@ public final class QueueTrimmer {
   private let order: Order
   private let session: Session
   private let clock: any Clock
+  private let trimsOwnStore: Bool
+  private let start: (instant: Instant, wallMilliseconds: Int64)
   /// By partition, since its last trim.
-  private var removals = BoundedCache<String, Int>(capacity: 1_024)
+  private var untrimmed = BoundedCache<String, Untrimmed>(capacity: 1_024)
 
-  /// - Parameter partition: the WHERE clause for one partition, with markers.
-  public init(table: String, partition: String, order: Order, session: AvailableSession) {
+  /// - Parameters:
+  ///   - partition: the WHERE clause for one partition, with markers.
+  ///   - trimsOwnStore: false if a short `gc_grace_seconds` is enough there.
+  public init(table: String, partition: String, order: Order, session: AvailableSession, trimsOwnStore: Bool = false) {
+    self.trimsOwnStore = trimsOwnStore
+    start = (session.clock.now, session.clock.wallMilliseconds)
     self.table = table
     self.partition = partition
     self.order = order
@@ -42,17 +55,29 @@ public final class QueueTrimmer {
 
   /// Call it after deleting rows. A trim that fails is made up for by the next one.
   public func noteRemovals(_ count: Int = 1, from key: [CQLValue]) async {
-    guard session.isStoreExternal else { return }
+    let isExternal = session.isStoreExternal
+    guard isExternal || trimsOwnStore else { return }
     let name = "\(key)"
-    let total = (removals.get(name) ?? 0) + count
-    removals.set(name, total < Self.removalsPerTrim ? total : 0)
-    if total >= Self.removalsPerTrim { try? await trim(key) }
+    var state = untrimmed.get(name) ?? Untrimmed()
+    state.removals += count
+    let isDue =
+      isExternal
+      ? state.removals >= Self.removalsPerExternalTrim
+      : state.removals >= Self.removalsPerOwnTrim && clock.now >= state.notBefore
+    untrimmed.set(name, isDue ? Untrimmed(notBefore: clock.now + Self.margin) : state)
+    if isDue { try? await trim(key) }
+  }
+
+  /// A second opinion on the time: the external store's, or one that ignores jumps of this node's wall clock.
+  private func referenceMilliseconds() async throws(QueryFailure) -> Int64? {
+    guard session.isStoreExternal else { return start.wallMilliseconds + (clock.now - start.instant).wholeMilliseconds }
+    let time = try await execute("SELECT toUnixTimestamp(now()) AS at FROM system.local", [], at: .one)
+    return try time.first?.optional("at")
   }
 
   private func trim(_ key: [CQLValue]) async throws(QueryFailure) {
-    let time = try await execute("SELECT toUnixTimestamp(now()) AS at FROM system.local", [], at: .one)
-    guard let storeMilliseconds: Int64 = try time.first?.optional("at") else { return }
-    let timestamp = 1_000 * (min(storeMilliseconds, clock.wallMilliseconds) - Self.margin.wholeMilliseconds)
+    guard let reference = try await referenceMilliseconds() else { return }
+    let timestamp = 1_000 * (min(reference, clock.wallMilliseconds) - Self.margin.wholeMilliseconds)
     var text = "DELETE FROM \(table) USING TIMESTAMP ? WHERE \(partition)"
     var values = [.int(timestamp)] + key
     if let head = try await head(of: key) {

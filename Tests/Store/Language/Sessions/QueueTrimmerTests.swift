@@ -66,6 +66,18 @@ private final class ExternalEngine: StatementRunner {
     #expect(bed.rows("SELECT at FROM q") == ["1", "5"])
   }
 
+  @Test func aTrimOfTheOwnStoreIgnoresAJumpOfTheClock() throws {
+    let session = AvailableSession(session: Session(runner: store.runner, principal: .service("t")), clock: loop.clock)
+    let trimmer = QueueTrimmer(
+      table: "k.q", partition: "p = ?", order: .expendable, session: session, trimsOwnStore: true)
+    insert(1, secondsAgo: 600)
+    loop.clock.wallMicroseconds += 3_600_000_000
+    try loop.run { await trimmer.noteRemovals(25, from: [1]) }
+    loop.clock.wallMicroseconds -= 3_600_000_000
+    insert(2, secondsAgo: 0)
+    #expect(bed.rows("SELECT at FROM q") == ["2"])
+  }
+
   @Test func aRowThatOnlyADeadReplicaHasStays() throws {
     store.isReplicaDown = true
     try trim()
