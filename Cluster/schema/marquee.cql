@@ -276,6 +276,10 @@ CREATE TABLE IF NOT EXISTS audit (day INT, id TIMEUUID, who TEXT, operation TEXT
 -- The background jobs that operators have paused, in one partition (scope is 'all').
 CREATE TABLE IF NOT EXISTS paused_jobs (scope TEXT, name TEXT, PRIMARY KEY ((scope), name));
 
+-- For each table with a retention rule: when its last pass began, in seconds since 1970, and the last partition of an
+-- unfinished pass. The row 'clock' has the last time that was trusted. Timestamps count the row's writes.
+CREATE TABLE IF NOT EXISTS retention_progress (name TEXT PRIMARY KEY, at_second BIGINT, last_key UUID);
+
 -- A row for each node, which its canary writes and reads each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
 

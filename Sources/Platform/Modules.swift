@@ -83,6 +83,7 @@ struct Module {
       Module(FilterService.self) { $0.filters },
       Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },
       Module(JobService.self) { JobService(host: $0.host) },
+      Module(RetentionService.self) { RetentionService(host: $0.host) },
       Module(PageService.self) { made in
         PageService(
           brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
@@ -303,7 +304,8 @@ final class Assembly {
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
       downloads: downloads,
       plays: events, events: events, seller: billing?.seller, edges: fleet, heldEncode: encoding.heldEncode,
-      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts)
+      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,
+      historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }
 
   fileprivate var delivery: DeliveryService {

@@ -90,6 +90,28 @@ public final class AccountStore {
   public func change<Answer>(
     _ userID: UUID, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
+    try await change(userID, announcesSignOuts: true, decide)
+  }
+
+  /// Removes sessions that were last used before the cutoff, with their streams and downloads. All of their tokens must
+  /// have expired, since other nodes are not told.
+  public func removeSignIns(of userID: UUID, unusedSince cutoff: Int64) async throws {
+    func removals(_ record: AccountRecord) -> [SimpleStatement] {
+      record.signIns.filter { $0.usedMilliseconds < cutoff }.flatMap { signIn -> [SimpleStatement] in
+        let streams = record.streams.filter { $0.sessionID == signIn.id }.map { Self.remove($0, of: userID) }
+        let downloads = record.downloads.filter { $0.sessionID == signIn.id }.map { Self.remove($0, of: userID) }
+        return [Self.remove("session", signIn.id, of: userID)] + streams + downloads
+      }
+    }
+    // Most accounts have none, and need no consensus round.
+    let rows = try await session.readCommitted(SimpleStatement(Self.selectAccount, [.uuid(userID)]))
+    guard !removals(try Self.record(of: rows)).isEmpty else { return }
+    try await change(userID, announcesSignOuts: false) { ((), removals($0)) }
+  }
+
+  private func change<Answer>(
+    _ userID: UUID, announcesSignOuts: Bool, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
+  ) async throws -> Answer {
     await turns.wait(for: userID)
     defer { turns.end(userID) }
     for _ in 0..<Self.maxTries {
@@ -98,7 +120,7 @@ public final class AccountStore {
       guard !statements.isEmpty else { return answer }
       // Here, so that no way of ending a session can forget it.
       let ended = record.signIns.map(\.id).filter { statements.contains(Self.remove("session", $0, of: userID)) }
-      try await signOuts.announce(ended)
+      if announcesSignOuts { try await signOuts.announce(ended) }
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.uuid(entropy.uuid()), .uuid(userID), .uuid(record.version)])

@@ -36,22 +36,21 @@ public enum ViewingTable {
     "SELECT profile_id, video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
     + " FROM marquee.viewing_history"
 
-  public static let tables = [
-    ServiceTable(
-      "marquee.viewing_history",
-      "A core table, whose layout is fixed. What a profile watched, and when.",
-      """
-      (profile_id UUID, watched_at TIMESTAMP, video_id TEXT, episode_id TEXT, progress_ms BIGINT, completed BOOLEAN,
-      PRIMARY KEY ((profile_id), watched_at, video_id)) WITH CLUSTERING ORDER BY (watched_at DESC)
-      """),
-    ServiceTable(
-      "marquee.bookmarks",
-      "Where a profile left each title. Resuming reads one row, and Continue Watching one partition.",
-      """
-      (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed BOOLEAN, updated_at TIMESTAMP,
-      PRIMARY KEY ((profile_id), video_id))
-      """),
-  ]
+  public static let tables = [historyTable, bookmarkTable]
+  public static let historyTable = ServiceTable(
+    "marquee.viewing_history",
+    "A core table, whose layout is fixed. What a profile watched, and when.",
+    """
+    (profile_id UUID, watched_at TIMESTAMP, video_id TEXT, episode_id TEXT, progress_ms BIGINT, completed BOOLEAN,
+    PRIMARY KEY ((profile_id), watched_at, video_id)) WITH CLUSTERING ORDER BY (watched_at DESC)
+    """)
+  public static let bookmarkTable = ServiceTable(
+    "marquee.bookmarks",
+    "Where a profile left each title. Resuming reads one row, and Continue Watching one partition.",
+    """
+    (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed BOOLEAN, updated_at TIMESTAMP,
+    PRIMARY KEY ((profile_id), video_id))
+    """)
 
   // MARK: Reading
 
@@ -119,6 +118,12 @@ public enum ViewingTable {
     SimpleStatement(
       "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND video_id = ? AND watched_at = ?",
       [.uuid(profileID), .text(videoID), .timestamp(atMilliseconds)])
+  }
+
+  public static func deleteViewings(of profileID: UUID, before milliseconds: Int64) -> SimpleStatement {
+    SimpleStatement(
+      "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND watched_at < ?",
+      [.uuid(profileID), .timestamp(milliseconds)])
   }
 
   public static func deleteAll(of profileID: UUID) -> [SimpleStatement] {

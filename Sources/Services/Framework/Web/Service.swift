@@ -32,6 +32,8 @@ public protocol Service: AnyObject {
   var gauges: [ServiceGauge] { get }
   /// What `marquee doctor` should say about how it is set up.
   var findings: [ServiceFinding] { get }
+  /// Which of its rows `RetentionService` removes when they are old.
+  var retentionRules: [RetentionRule] { get }
   /// Whether something that only this node has must go to others before the node may leave.
   var isOwing: Bool { get }
   /// False until it has loaded what its requests need.
@@ -73,6 +75,7 @@ extension Service {
   public var jobs: [BackgroundJob] { [] }
   public var gauges: [ServiceGauge] { [] }
   public var findings: [ServiceFinding] { [] }
+  public var retentionRules: [RetentionRule] { [] }
   public var isOwing: Bool { false }
   public var isReady: Bool { true }
   public func work() async throws -> [WorkItem] { [] }

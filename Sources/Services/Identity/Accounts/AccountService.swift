@@ -15,6 +15,7 @@ import World
 /// Loop-bound.
 public final class AccountService: Service {
   public let routes: [Route]
+  public let retentionRules: [RetentionRule]
   let registration: Registration
   private let queue: EmailQueue
   private let outbox: EmailOutbox?
@@ -63,7 +64,7 @@ public final class AccountService: Service {
     userMigration = UserMigration(store: store, addresses: addresses, profiles: profiles, logger: logger)
     signOuts = store.signOuts
     self.streams = streams
-
+    retentionRules = [sessions.retentionRule]
     let session = SessionRoutes(registration: registration, sessions: sessions, passwords: passwords)
     let email = EmailRoutes(store: store, passwords: passwords, codes: codes, bounces: bounces)
     let requests = EmailRequestRoutes(changes: changes, addresses: addresses, throttle: throttle, outbox: outbox)

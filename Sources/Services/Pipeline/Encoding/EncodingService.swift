@@ -119,6 +119,15 @@ public final class EncodingService: Service {
     ]
   }
 
+  /// Tasks stay for as long as a held encode can be published.
+  public var retentionRules: [RetentionRule] {
+    [
+      RetentionRule(JobStore.tables[0], key: "job_id", days: 30) {
+        try await self.context.store.removeTasks(of: $0, endedBefore: $1)
+      }
+    ]
+  }
+
   // MARK: Published files
 
   public var isOwing: Bool { holdings.isOwing }

@@ -155,7 +155,19 @@ public struct JobRecord: Hashable, Sendable {
   }
 
   /// Until when its finished tasks' results are kept after a failure, in milliseconds since the Unix epoch.
-  var retryDeadline: Int64 { (tasks.compactMap(\.attempt?.heardAt).max() ?? createdAt) + 86_400_000 }
+  var retryDeadline: Int64 { lastHeardAt + 86_400_000 }
+
+  /// In milliseconds since the Unix epoch.
+  var lastHeardAt: Int64 { tasks.compactMap(\.attempt?.heardAt).max() ?? createdAt }
+
+  /// One task that shows the same outcome as all of a finished job's.
+  var summary: TaskRecord {
+    var task = foremost
+    if task.state == .done, state != .done { task.state = .queued }
+    task.progressPercent = Int(progress)
+    task.frames = tasks.last { $0.frames != nil }?.frames
+    return task
+  }
 
   /// Those that are not done, and wait for no other.
   var dueTasks: [TaskRecord] {

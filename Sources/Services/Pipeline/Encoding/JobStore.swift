@@ -64,7 +64,8 @@ final class JobStore {
     reader = JobReader(clock: clock)
     // A running attempt needs no row, and one that has not begun within seconds is assigned again.
     assignmentTrimmer = QueueTrimmer(
-      table: "marquee.encode_assignments", partition: "worker = ?", order: .expendable, session: self.session)
+      table: "marquee.encode_assignments", partition: "worker = ?", order: .expendable, session: self.session,
+      trimsOwnStore: true)
     jobTrimmer = QueueTrimmer(
       table: "marquee.open_encode_jobs", partition: "shard = ?", order: .timeUUID("job_id"), session: self.session)
   }
@@ -381,6 +382,27 @@ final class JobStore {
       "UPDATE marquee.encode_jobs SET outcome = ? WHERE job_id = ? AND task = ?",
       [.text(state.rawValue), .uuid(task.job), .int(task.number)])
     _ = try await session.execute([outcome], timestampMicroseconds: rank)
+  }
+
+  /// Replaces the tasks of a job that ended before the cutoff by their summary, in one atomic write.
+  func removeTasks(of id: UUID, endedBefore cutoff: Int64) async throws(QueryFailure) {
+    guard (TimeUUIDs.milliseconds(of: id) ?? 0) < cutoff, let job = try await job(id), job.isOver,
+      job.tasks.count > 1, job.lastHeardAt < cutoff, !RequestContext.hasLackedQuorum
+    else { return }
+    let task = job.summary
+    _ = try await session.execute(
+      """
+      BEGIN UNLOGGED BATCH DELETE FROM marquee.encode_jobs WHERE job_id = ? AND task > 0;
+      UPDATE marquee.encode_jobs SET chunks = 0, next_tasks = null, result = null, outcome = ?, progress_percent = ?,
+      frames = ?, failure = ?, failure_details = ?, quality = ?, attempt = ?, attempt_id = ?, worker = ?, heard_at = ?
+      WHERE job_id = ? AND task = 0; APPLY BATCH
+      """,
+      [
+        .uuid(id), .text(task.state.rawValue), .int(task.progressPercent), .int(task.frames.map { Int64($0) }),
+        .text(task.failure?.code.rawValue), .text(task.failure?.details), .text(task.quality),
+        .int(task.attempt?.number ?? 0), .uuid(task.attempt?.id), .text(task.attempt?.worker),
+        .timestamp(job.lastHeardAt), .uuid(id),
+      ])
   }
 
   // MARK: workers

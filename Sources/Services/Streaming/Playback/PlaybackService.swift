@@ -18,6 +18,7 @@ public final class PlaybackService: Service {
   public static var tables: [ServiceTable] { ViewingTable.tables + [EpisodePositions.table, DecisionLog.table] }
 
   public let routes: [Route]
+  public let retentionRules: [RetentionRule]
   let starts: StreamStarts
   let positions: Positions
   let encodes: EditorsEncodes
@@ -30,7 +31,7 @@ public final class PlaybackService: Service {
     titles: any TitleSource, streams: any StreamSlots, downloads: any DownloadSlots, plays: any PlayCounter,
     events: any PlayerEventSink, seller: (any PlanSeller)?, edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
-    recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil
+    recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner, featureLevel: featureLevel)
     let grants = PlaybackGrants(
@@ -46,6 +47,8 @@ public final class PlaybackService: Service {
     )
     encodes = EditorsEncodes(session: session, signer: signer, origins: origins, heldEncode: heldEncode)
     history = ViewingHistory(session: session, shelf: shelf, positions: positions, world: world)
+    retentionRules = HistoryRetention(session: session, epochs: positions.epochs, spawner: world.spawner)
+      .rules(days: Int64(historyDays))
     let heartbeats = Heartbeats(streams: streams, positions: positions, events: events, world: world)
     let preview = PreviewRoute(session: session, shelf: shelf, signer: signer, origins: origins)
     let downloading = DownloadRoutes(

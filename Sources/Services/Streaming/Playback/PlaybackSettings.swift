@@ -6,6 +6,7 @@ public struct PlaybackSettings: SettingsGroup {
   public var mediaPassSeconds = 600
   public var outageGraceSeconds = 14_400
   public var allowsOutageStarts = false
+  public var viewingHistoryDays = 0
 
   public init() {}
 
@@ -20,6 +21,9 @@ public struct PlaybackSettings: SettingsGroup {
       SettingKey(
         section: "limits", name: "outage_starts", kind: .flag(\.allowsOutageStarts),
         comment: "Whether new streams may begin during that time, from the last known plan and rights."),
+      SettingKey(
+        section: "limits", name: "viewing_history_days", kind: .integer(\.viewingHistoryDays, 0...730),
+        comment: "Viewing history and resume positions are removed after this many days. 0 keeps them for two years."),
     ]
   }
 }
