@@ -417,7 +417,7 @@ private func withBench(_ body: (Bench) throws -> Void) throws {
         return now == 80
       })
       #expect(opened == 80)
-      #expect(mostInATurn <= HandshakeGate.maxStepsPerTick)
+      #expect(mostInATurn <= Scheduler.maxHandshakesPerTurn)
     }
   }
 

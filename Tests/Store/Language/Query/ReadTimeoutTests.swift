@@ -7,6 +7,7 @@ import Ring
 import Storage
 import TestWorld
 import Testing
+import World
 
 @testable import Query
 @testable import Sessions
@@ -148,13 +149,8 @@ import Testing
   @Test(arguments: [4, 20]) func waitingForATurnDoesNotCount(rows: Int) throws {
     try fill(1, rows: rows) { $0 == rows - 1 }
     let timers = TestTimers(clock: bed.clock)
-    let turns = ReadTurns(clock: bed.clock, timers: timers)
-    bed.engine.turns = turns
-    turns.localReads.bytes = 1 << 30
-    bed.path.failure = { _ in
-      turns.localReads.bytes = 1 << 30
-      return nil
-    }
+    bed.engine.scheduler = Scheduler(clock: bed.clock, timers: timers)
+    bed.engine.scheduler?.sliceNanoseconds = 0
     let result = Result {
       try bed.page("SELECT c FROM t WHERE p = 1", size: 100) {
         bed.clock.advance(.seconds(60))

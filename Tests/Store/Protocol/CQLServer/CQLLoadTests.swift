@@ -34,9 +34,10 @@ private final class LoadBed {
     bed.data.answer = { [weak bed] command in
       guard case .partition(let key) = command.scope else { return ReadResponse(partitions: [], hasMore: false) }
       let row = key == short.key ? short : long
-      bed?.listener.turns.localReads.bytes += row.entries[0].value.count
+      bed?.net.clock.turnSoFar += .microseconds(key == short.key ? 100 : 400)
       return ReadResponse(partitions: [Partition(key: key, entries: row.entries)], hasMore: false)
     }
+    bed.net.onTurn = { [clock = bed.net.clock] in clock.turnSoFar = .zero }
     client.stream?.finish()
     bed.net.pump()
   }
@@ -118,12 +119,13 @@ private final class LoadBed {
     #expect(load.bed.data.commands.count == reads)
   }
 
-  /// 2 MiB a turn: the third long row is for the next one, in which a client that asks for little comes first.
+  /// Three long rows use up a time slice. A client that asks for little waits for one more slice, not for all fifty.
   @Test func aTurnOfTheLoopReadsSoMuchAndNoMore() throws {
     let load = try LoadBed { $0.maxResultBytes = 1 << 30 }
     var most = 0
     var before = load.bed.data.commands.count
     load.bed.net.onTurn = {
+      load.bed.net.clock.turnSoFar = .zero
       most = max(most, load.bed.data.commands.count - before)
       before = load.bed.data.commands.count
     }
@@ -136,14 +138,15 @@ private final class LoadBed {
     #expect(try greedy.frames().count == 50)
     #expect(try modest.frames().count == 1)
     let order = load.bed.data.commands.suffix(51).map(\.scope)
-    #expect(order.firstIndex(of: .partition(load.short.key)) == 3)
+    #expect(order.firstIndex(of: .partition(load.short.key)) == 6)
   }
 
   @Test func aTurnTakesSoManyRequestsAndNoMore() throws {
-    let load = try LoadBed { $0.maxRequestsPerTurn = 10 }
+    let load = try LoadBed()
     var most = 0
     var before = load.bed.data.commands.count
     load.bed.net.onTurn = {
+      load.bed.net.clock.turnSoFar = .zero
       most = max(most, load.bed.data.commands.count - before)
       before = load.bed.data.commands.count
     }

@@ -52,9 +52,8 @@ import World
 
   /// Others may have used up this turn of the loop by then.
   @Test func segmentsBeginAlsoWhereStartupWasHeldBack() throws {
-    var configuration = CQLConfiguration()
-    configuration.maxRequestsPerTurn = 1
-    let bed = try CQLBed(configuration)
+    let bed = try CQLBed()
+    bed.listener.world.scheduler.sliceNanoseconds = 0
     let client = bed.client(.v5)
     let options = client.frame(.options, stream: 1)
     var segments = ByteWriter()
