@@ -82,6 +82,7 @@ public final class SimulatedHost {
     let simulation = cluster.simulation
     process.beforeTick = { disk.setNow(microseconds: UInt64(simulation.now / 1000)) }
     self.process = process
+    if cluster.swarm.queuesAllWork { process.world.scheduler.sliceNanoseconds = 0 }
     process.perform { [self] in boot(process) }
     guard node == nil else { return true }
     process.kill()

@@ -57,6 +57,8 @@ public struct Swarm: Sendable {
   var losesHints = false
   /// One in so many reads of a table file finds its block outside the page cache; 0 for none.
   var diskMissesOneIn = 0
+  /// Whether all work waits in the scheduler, as on an overloaded node. Simulated work takes no time by itself.
+  var queuesAllWork = false
 
   private(set) var seed: UInt64 = 0
 
@@ -112,6 +114,7 @@ public struct Swarm: Sendable {
       workloads = [WorkloadRunner.purgeWorkload] + workloads.prefix(1).filter { _ in levels == .quorum }
     }
     if random.oneIn(4) { diskMissesOneIn = [2, 8][random.below(2)] }
+    queuesAllWork = random.oneIn(5)
   }
 
   /// Puts the nodes on machines, in a cluster of another shape. No seed does this by itself.

@@ -7,7 +7,9 @@ import World
 public final class TestClock: Clock {
   public var now: Instant
   public var wallMicroseconds: Int64
-  public var turnLately = Duration.zero
+  /// How long the current turn has run.
+  public var turnSoFar = Duration.zero
+  public var exactNow: Instant { now + turnSoFar }
 
   public init(now: Instant = Instant(nanoseconds: 1), wallMicroseconds: Int64 = 1_800_000_000_000_000) {
     self.now = now

@@ -35,8 +35,11 @@ public struct ConnectionPlaces: Core {
   private var places: [ID: Place] = [:]
   private var clients: [UInt64: Client] = [:]
   private var lastTurn: UInt64 = 0
+  private var waitingCount = 0
 
   public init(maxPlaces: Int) { self.maxPlaces = maxPlaces }
+
+  public var servedCount: Int { places.count - waitingCount }
 
   public var isFull: Bool { places.count >= maxPlaces }
 
@@ -69,6 +72,7 @@ public struct ConnectionPlaces: Core {
       let client = clients.index(forKey: place.client)
     else { return }
     lastTurn += 1
+    waitingCount += 1
     clients.values[client].served -= 1
     let last = clients.values[client].last
     places.values[at] = Place(client: place.client, turn: lastTurn, previous: last)
@@ -84,6 +88,7 @@ public struct ConnectionPlaces: Core {
     else { return }
     places.values[at] = Place(client: place.client)
     clients.values[client].served += 1
+    waitingCount -= 1
     let (previous, next) = (place.previous, place.next)
     if let previous { places[previous]?.next = next } else { clients.values[client].first = next }
     if let next { places[next]?.previous = previous } else { clients.values[client].last = previous }
@@ -128,6 +133,7 @@ public struct ConnectionPlaces: Core {
     try mustHold(
       clients.values.reduce(0) { $0 + $1.served } == places.count - waiting,
       "others are served than have places: \(self)")
+    try mustHold(waiting == waitingCount, "the count of waiting connections is wrong: \(self)")
     try mustHold(waiting == places.values.count { $0.turn != nil }, "who waits is in no row: \(self)")
   }
 }

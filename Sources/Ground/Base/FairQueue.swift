@@ -15,6 +15,8 @@ public struct FairQueue<Client: Hashable, Item> {
     items[client, default: []].append(item)
   }
 
+  public var clientCount: Int { order.count }
+
   public func count(of client: Client) -> Int { items[client]?.count ?? 0 }
 
   /// Takes the first item that is ready of the first client that has one; then it is the others' turn.

@@ -9,7 +9,7 @@ extension World {
     guard let wires = wire as? Wires else { preconditionFailure("only a real loop's world can make TLS connections") }
     return World(
       clock: clock, timers: timers, entropy: entropy, wire: ClientWire(wires, tls: tls), disk: disk,
-      processes: processes, workers: workers, fetch: fetch, tick: tick, spawner: spawner)
+      processes: processes, workers: workers, fetch: fetch, tick: tick, spawner: spawner, scheduler: scheduler)
   }
 
   /// This world's HTTP client, which uses these files for https URLs instead of the system's authorities.

@@ -39,6 +39,8 @@ public struct LoopCounters: Sendable {
   let plainBuffer: UnsafeMutableRawBufferPointer
   lazy var tlsFileSender = TLSFileSender()
   let mailbox: Mailbox
+  /// Nil after `shutDown`, because it holds the loop.
+  private(set) var scheduler: Scheduler?
   public let executor: LoopExecutor
   public internal(set) var counters = LoopCounters()
 
@@ -55,7 +57,6 @@ public struct LoopCounters: Sendable {
   private var unsealed: [TLSStream] = []
   private var isTimeStale = true
   private var monotonic = Instant(nanoseconds: 0)
-  public private(set) var turnLately = Duration.zero
   private var wall: Int64 = 0
   private var isStopped = false
   /// Whether someone looks at a condition after each turn: then a turn that did anything is not followed by a
@@ -80,6 +81,7 @@ public struct LoopCounters: Sendable {
     let thread = UInt(pthread_self())
     executor = LoopExecutor(isCurrent: { UInt(pthread_self()) == thread }, wake: { mailbox.wake() })
     core.loop = self
+    scheduler = Scheduler(clock: self, timers: self)
   }
 
   deinit {
@@ -143,6 +145,7 @@ public struct LoopCounters: Sendable {
     unsafe receiveBuffer.deallocate()
     unsafe plainBuffer.deallocate()
     heap = TimerHeap()
+    scheduler = nil
     hooks.removeAll()
     deferred.removeAll()
     numbers.removeAll()
@@ -153,8 +156,6 @@ public struct LoopCounters: Sendable {
   func turn() {
     if isShutDown { return }
     counters.turns += 1
-    // The poll's news have read the clock before.
-    let began = now
     isTimeStale = true
     var didWork = runTimers()
     for number in mailbox.take() {
@@ -179,7 +180,6 @@ public struct LoopCounters: Sendable {
     let isLeft = isDirty || !deferred.isEmpty || executor.hasJobs || !dirty.isEmpty || isStopped
     setBusy(isLeft || isWatched && didWork)
     armTimer()
-    turnLately = (turnLately * 7 + (exactNow - began)) / 8
     isTimeStale = true
   }
 

@@ -7,19 +7,19 @@ extension Loop {
   /// The seams of a real node on this loop.
   /// - Parameters:
   ///   - root: the absolute path of the directory that `world.disk` works in; made if missing.
-  ///   - workerThreads: threads for blocking work; those of the HTTP client are its own.
+  ///   - workerThreads: threads for blocking work of each priority; those of the HTTP client are its own.
   ///   - fetch: nil for an HTTP client with the defaults.
   ///   - logger: told of certificates in use and of TLS handshakes that failed.
   /// - Throws: `DiskFailure` if the root cannot be made.
   public func makeWorld(root: String, workerThreads: Int = 4, fetch: (any Fetch)? = nil, logger: Logger = .silent)
     throws(DiskFailure) -> World
   {
-    let workers = Threads(loop: self, threads: workerThreads)
+    let workers = PrioritizedThreads(loop: self, threads: workerThreads)
     return World(
       clock: self, timers: self, entropy: KernelEntropy(), wire: Wires(loop: self, logger: logger),
-      disk: try LocalDisk(root: root, loop: self, workers: workers), processes: Children(loop: self),
+      disk: try LocalDisk(root: root, loop: self, workers: workers.at(.streaming)), processes: Children(loop: self),
       workers: workers, fetch: fetch ?? CurlFetch(loop: self), tick: self,
-      spawner: Spawner(executor: executor, timers: self))
+      spawner: Spawner(executor: executor, timers: self), scheduler: scheduler)
   }
 
   /// A disk with threads of its own, so that a file system that hangs holds up nothing else.

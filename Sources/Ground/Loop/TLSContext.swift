@@ -119,14 +119,13 @@ import World
   }
 }
 
-/// All contexts of a loop, one for each settings, and the gate for their handshakes.
+/// All contexts of a loop, one for each settings.
 final class TLSContexts {
   /// How often the files are looked at.
   static let lookInterval = Duration.seconds(10)
   /// Certificates that expire sooner are warned of.
   static let warnDays = 14
 
-  let gate: HandshakeGate
   /// From the connection to the end of the handshake.
   var handshakeTimeout = Duration.seconds(10)
   private let loop: Loop
@@ -138,7 +137,6 @@ final class TLSContexts {
   init(loop: Loop, logger: Logger) {
     self.loop = loop
     self.logger = logger
-    gate = HandshakeGate(loop: loop)
   }
 
   func context(_ settings: TLSSettings) throws(WireFailure) -> TLSContext {
@@ -184,35 +182,5 @@ final class TLSContexts {
   func warn(_ event: String, _ why: String, with peer: Endpoint) {
     guard let unsaid = warnings.pass(loop.now) else { return }
     logger.warning(event, ["why": why, "with": "\(peer)", "suppressed": "\(unsaid)"])
-  }
-}
-
-/// Lets a bounded number of handshakes' steps run in one tick: a step costs up to a millisecond, and a thousand drivers
-/// that come back at once must not hold up those that are there.
-final class HandshakeGate {
-  static let maxStepsPerTick = 4
-
-  private let loop: Loop
-  private var waiting: [TLSStream] = []
-  private var isScheduled = false
-
-  init(loop: Loop) { self.loop = loop }
-
-  /// Runs the stream's next step at this tick's end or, where others wait, at a later one's, in order of arrival.
-  func admit(_ stream: TLSStream) {
-    waiting.append(stream)
-    schedule()
-  }
-
-  private func schedule() {
-    if isScheduled { return }
-    isScheduled = true
-    loop.later { [self] in
-      isScheduled = false
-      let now = waiting.prefix(Self.maxStepsPerTick)
-      waiting.removeFirst(now.count)
-      for stream in now { stream.step() }
-      if !waiting.isEmpty { schedule() }
-    }
   }
 }

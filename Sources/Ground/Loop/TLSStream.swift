@@ -2,7 +2,7 @@
 //
 // What a tick appended is encrypted once, at the tick's end, before the sockets are sent. What was received is
 // decrypted into the loop's second buffer and lent to the handler. A handshake takes its steps through the loop's
-// gate; the socket is not read while a step waits, so a stranger can make the node hold one read's bytes and no more.
+// scheduler; the socket is not read while a step waits, so a client can make the node hold only one read's bytes.
 // Files are read piece by piece, as the peer takes them; what was appended after one waits for its end.
 //
 // Deviation: a peer that ends without close_notify is taken at its word unless the stream allows half-open
@@ -45,6 +45,7 @@ import World
   private let session: TLSSession
   private let contexts: TLSContexts
   private let isServer: Bool
+  private let handshakePriority: Priority
   private var phase = Phase.connecting
   private var output = ByteWriter()
   /// Behind `output`; a file stands first.
@@ -63,6 +64,8 @@ import World
     self.socket = socket
     self.contexts = contexts
     self.isServer = isServer
+    // Connections between nodes must not wait behind those that anybody may open.
+    handshakePriority = isServer && context.settings.authorityFile.isEmpty ? .starting : .streaming
     let checksHost = context.settings.checksHost
     session = TLSSession(context, isServer: isServer, host: checksHost && server == nil ? socket.peer.host : nil)
     if let server { session.expect(server: server, checksHost: checksHost) }
@@ -215,7 +218,7 @@ import World
     timer = loop.schedule(after: contexts.handshakeTimeout) { [self] in
       refuse("no handshake within \(contexts.handshakeTimeout)")
     }
-    if !isServer { contexts.gate.admit(self) }
+    if !isServer { scheduleStep() }
   }
 
   func received(_ bytes: RawSpan) {
@@ -223,7 +226,7 @@ import World
     case .handshaking:
       session.feed(bytes)
       socket.pauseReading()
-      contexts.gate.admit(self)
+      scheduleStep()
     case .open:
       session.feed(bytes)
       deliver()
@@ -231,8 +234,10 @@ import World
     }
   }
 
-  /// The handshake's next step; the gate calls it.
-  func step() {
+  /// A step costs up to a millisecond, and a thousand clients may connect at once.
+  private func scheduleStep() { loop.scheduler?.enqueue(Workload(handshakePriority, .handshake), step) }
+
+  private func step() {
     guard phase == .handshaking else { return }
     let progress = session.handshake()
     drainSession()

@@ -17,9 +17,10 @@ public final class Threads: Workers {
   /// - Parameters:
   ///   - threads: at most this many run at once.
   ///   - maxQueued: work waiting for a thread, beyond which `run` refuses.
-  public init(loop: Loop, threads: Int = 4, maxQueued: Int = 1024) {
+  ///   - niceness: added to the nice value of its threads.
+  public init(loop: Loop, threads: Int = 4, maxQueued: Int = 1024, niceness: Int32 = 0) {
     self.loop = loop
-    pool = ThreadPool(threads: threads, maxQueued: maxQueued)
+    pool = ThreadPool(threads: threads, maxQueued: maxQueued, niceness: niceness)
     loop.whenShutDown { [pool] in pool.stop() }
   }
 
@@ -51,13 +52,15 @@ public final class Threads: Workers {
   private let condition: UnsafeMutablePointer<pthread_cond_t>
   private let maxThreads: Int
   private let maxQueued: Int
+  private let niceness: Int32
   private var queue: [@Sendable () -> Void] = []
   private var head = 0
   private var threads: [pthread_t] = []
   private var idleThreads = 0
   private var isStopping = false
 
-  init(threads: Int, maxQueued: Int) {
+  init(threads: Int, maxQueued: Int, niceness: Int32 = 0) {
+    self.niceness = niceness
     maxThreads = threads
     self.maxQueued = maxQueued
     unsafe mutex = .allocate(capacity: 1)
@@ -120,6 +123,8 @@ public final class Threads: Workers {
   }
 
   private func work() {
+    // On Linux this changes only the calling thread.
+    if niceness > 0 { _ = nice(niceness) }
     while let work = next() { work() }
   }
 

@@ -13,13 +13,10 @@ public protocol Clock: AnyObject {
   var wallMicroseconds: Int64 { get }
   /// `now`, but read anew: for measuring what the loop itself takes. A test's clock stands still here too.
   var exactNow: Instant { get }
-  /// How long the loop's turns have taken lately: so long whatever comes waits for its own.
-  var turnLately: Duration { get }
 }
 
 extension Clock {
   public var exactNow: Instant { now }
-  public var turnLately: Duration { .zero }
 
   /// Whole milliseconds since the Unix epoch, as CQL's timestamps have them.
   public var wallMilliseconds: Int64 { wallMicroseconds / 1000 }

@@ -3,6 +3,8 @@
 // A hop to a sleeping core and back costs 50 us or more of CPU, so this is for what blocks for long: fsync,
 // big scans, hashing of passwords, files that are not in memory.
 
+import Base
+
 /// The queue to the workers is full.
 public struct WorkersRefused: Error, Hashable, Sendable {
   public init() {}
@@ -16,9 +18,19 @@ public protocol Workers: AnyObject {
   func run<Value: Sendable>(
     _ work: @Sendable @escaping () -> Value, completion: @escaping (Value) -> Void
   ) throws(WorkersRefused)
+
+  /// The workers for one priority. Otherwise work runs at `Priority.current`.
+  func at(_ priority: Priority) -> any Workers
+}
+
+extension Priority {
+  /// That of the request or job to which the running task belongs.
+  @TaskLocal public static var current = Workload.unspecified.priority
 }
 
 extension Workers {
+  public func at(_ priority: Priority) -> any Workers { self }
+
   /// The same for `async` code.
   public func run<Value: Sendable>(_ work: @Sendable @escaping () -> Value) async throws(WorkersRefused) -> Value {
     let result: Result<Value, WorkersRefused> = await suspend { resume in

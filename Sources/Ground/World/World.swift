@@ -38,10 +38,13 @@ public final class World {
   public let timeUUIDs: TimeUUIDs
   /// The outcomes of background jobs.
   public let jobs: JobMonitor
+  /// Decides whose work runs next on the loop.
+  public let scheduler: Scheduler
 
   public init(
     clock: any Clock, timers: any Timers, entropy: any Entropy, wire: any Wire, disk: any Disk,
-    processes: any Processes, workers: any Workers, fetch: any Fetch, tick: any TickHooks, spawner: Spawner
+    processes: any Processes, workers: any Workers, fetch: any Fetch, tick: any TickHooks, spawner: Spawner,
+    scheduler: Scheduler? = nil
   ) {
     self.clock = clock
     self.timers = timers
@@ -55,5 +58,6 @@ public final class World {
     self.spawner = spawner
     self.timeUUIDs = TimeUUIDs(clock: clock, entropy: entropy)
     self.jobs = JobMonitor(clock: clock)
+    self.scheduler = scheduler ?? Scheduler(clock: clock, timers: timers)
   }
 }

@@ -29,7 +29,6 @@ final class BillingSite {
 
     var now: Instant { truth.now }
     var wallMicroseconds: Int64 { truth.wallMicroseconds + errorSeconds * 1_000_000 }
-    var turnLately: Duration { .zero }
   }
 
   final class Mailbox: Mailer {
