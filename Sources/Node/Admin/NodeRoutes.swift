@@ -177,7 +177,7 @@ enum NodeRoutes {
     listener: RouteListener, operation: String, _ trouble: @escaping () -> Trouble?
   ) -> Route {
     Route(
-      .get, "/health", access: .open, listener: listener, importance: .playback, operation: operation,
+      .get, "/health", access: .open, listener: listener, priority: .cluster, operation: operation,
       summary: "Reports whether the node is serving requests.",
       answers: [(200, "The node is healthy."), (503, "The node is starting, stopping or rejecting writes.")],
       result: .response(HealthStatus.self), failure: .response(HealthFailure.self)

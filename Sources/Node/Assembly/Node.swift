@@ -117,8 +117,7 @@ public final class Node {
     replica = parts.replica(metadata, personal)
     hints = parts.hints(metadata, peers)
     batchlog = parts.batchlog(metadata)
-    replicaCalls = ReplicaCalls(
-      peers: peers, replica: replica, batchlog: batchlog, hints: hints, onUnknownTable: parts.pullSchema)
+    replicaCalls = parts.replicaCalls(peers, replica, batchlog, hints)
     serialReplica = parts.serialReplica(replica)
     serialCalls = SerialCalls(peers: peers, replica: serialReplica, calls: replicaCalls)
     indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, workers: world.workers)
@@ -184,7 +183,6 @@ public final class Node {
     }
     engine.decideForOthers(over: peers, writeTimeout: coordinator.writeTimeout)
     logWhyRebuildingWaits()
-    cql.turns.localReads = store.readWork
     metadata.observe { [unowned self] in changed($0) }
     world.tick.onTickEnd { [store] in store.endTick() }
     // Behind the store, whose end of the turn is what writes wait for.

@@ -144,6 +144,12 @@ final class PartFactory {
       lifetimeSeconds: { self.lifetimeSeconds(metadata, $0, $1) })
   }
 
+  func replicaCalls(_ peers: Peers, _ replica: LocalReplica, _ batchlog: Batchlog, _ hints: HintStore) -> ReplicaCalls {
+    ReplicaCalls(
+      peers: peers, replica: replica, batchlog: batchlog, hints: hints,
+      readTimeout: .milliseconds(configuration.timeouts.readMilliseconds), onUnknownTable: pullSchema)
+  }
+
   func batchlog(_ metadata: Metadata) -> Batchlog {
     Batchlog(
       store: store, clock: world.clock, configuration: configuration.batchlog, log: log,

@@ -41,7 +41,7 @@ final class Readiness {
 
   var route: Route {
     let route = Route(
-      .get, "/ready", access: .open, importance: .playback, operation: "ready",
+      .get, "/ready", access: .open, priority: .cluster, operation: "ready",
       summary: "Tells a load balancer whether to send this node requests.",
       answers: [
         (200, "The node is ready."), (404, "With ?quorum=1, it answers like /quorum."),
@@ -57,7 +57,7 @@ final class Readiness {
   /// Its refusal is 404, because nginx tries another node after that without counting this one as failed.
   var quorumRoute: Route {
     let route = Route(
-      .get, "/quorum", access: .open, importance: .playback, operation: "quorum",
+      .get, "/quorum", access: .open, priority: .cluster, operation: "quorum",
       summary: "Tells a load balancer whether to prefer this node to others that are ready.",
       answers: [(200, "The node is ready and well, and reaches a quorum."), (404, "It is not, or does not.")],
       result: .response(HealthStatus.self)

@@ -40,6 +40,7 @@ struct NodeMetrics {
     health(&lines)
     certificates(&lines)
     services(&lines)
+    lines.queues(node.world)
     lines.backgroundJobs(node.world.jobs)
     return lines.text
   }

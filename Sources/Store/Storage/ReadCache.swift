@@ -41,10 +41,10 @@ struct ReadCache {
 
     var costBytes: Int { others.reduce(first.costBytes) { $0 + $1.costBytes } }
 
-    mutating func use(_ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
+    mutating func use(_ command: ReadCommand) -> ReadResponse? {
       wasUsed = true
-      if first.answers(command) { return (first.response, first.bytes) }
-      return others.first { $0.answers(command) }.map { ($0.response, $0.bytes) }
+      if first.answers(command) { return first.response }
+      return others.first { $0.answers(command) }?.response
     }
 
     mutating func add(_ answer: CachedAnswer) {
@@ -82,8 +82,7 @@ struct ReadCache {
 
   var partitionCount: Int { answers.count }
 
-  /// - Returns: also the answer's size in bytes.
-  mutating func find(_ partition: PartitionKey, _ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
+  mutating func find(_ partition: PartitionKey, _ command: ReadCommand) -> ReadResponse? {
     guard let index = answers.index(forKey: Key(incarnation: command.incarnation, partition: partition)) else {
       return nil
     }

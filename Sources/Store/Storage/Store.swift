@@ -115,8 +115,6 @@ public final class Store {
   /// Reads that wait for the disk, by ticket.
   var postponed: [UInt64: () -> Void] = [:]
   public internal(set) var counters = StoreCounters()
-  /// Counts what reads come to.
-  public let readWork = ReadWork()
   /// Reused for building keys.
   var keyBuffer: [UInt8] = []
 

@@ -34,6 +34,7 @@ public final class EngineRunner: StatementRunner {
     if let context = options.context {
       query.isTraced = context.isTraced
       query.requestID = context.id
+      query.priority = context.priority
     }
     query.deadline = options.deadline
     do throws(QueryFailure) {

@@ -27,6 +27,7 @@ final class SelectRequest {
   var readDeadline: Instant?
   /// The client sees masked columns through their masks.
   var isMasked = false
+  var workload = Workload.unspecified
 
   init(
     select: BoundSelect, layout: RowLayout, columns: ResultColumns, plan: SelectPlan, context: EvaluationContext,
@@ -47,9 +48,6 @@ final class SelectRequest {
     fixedDeadline = deadline
     readDeadline = deadline
   }
-
-  /// Nil: reads never wait.
-  var turns: ReadTurns? { engine.turns }
 
   var timeout: Duration { plan.timeout ?? engine.configuration.readTimeout }
 

@@ -93,7 +93,7 @@ final class SelectRun {
   /// The next read has waited for its turn.
   private var hasTurn = false
   /// Held from when the result is large.
-  private var room: ReadTurns.Room?
+  private var room: ResultBudget.Room?
 
   init(
     _ request: SelectRequest, began: Instant, read: @escaping Read,
@@ -497,54 +497,60 @@ final class SelectRun {
 
   /// Whether the next read may begin now. If not, the run goes on in its turn, or anew when there is room.
   private func takesTurn() -> Bool {
-    guard let turns = request.turns, !hasTurn else {
+    guard let scheduler = request.engine.scheduler, !hasTurn else {
       hasTurn = false
       return true
     }
-    let isFirst = cursor == nil
-    if isFirst, turns.isOpen(isLarge: false) { return true }
-    if !isFirst, request.receiver?.isGone ?? false {
-      fail(.request(.overloaded("The client has disconnected")))
-      return false
+    if cursor != nil {
+      guard isClientThere(), reserveRoom(adding: ResultBudget.stepBytes) else { return false }
+      if liveRows >= Self.minRowsAFilteredRead || room != nil { request.workload.kind = .scan }
     }
-    let isLarge = output.byteCount > ReadTurns.largeBytes
-    if isLarge, !hasRoom(turns, for: output.byteCount + ReadTurns.stepBytes) {
-      startAgain(turns)
-      return false
-    }
-    if turns.isOpen(isLarge: isLarge) { return true }
+    if scheduler.mayRun(request.workload) { return true }
     stopwatch.pause(at: exactNow)
-    turns.wait(request.receiver, for: 0, isLarge: isLarge) { [self] in goOn($0) }
+    isWaiting = true
+    scheduler.enqueue(request.workload) { [self] in
+      isWaiting = false
+      guard !isDone, isClientThere() else { return }
+      guard exactNow < (request.fixedDeadline ?? .never) else { return fail(request.timeoutFailure) }
+      stopwatch.resume(at: exactNow)
+      hasTurn = true
+      proceed()
+    }
     return false
   }
 
-  private func goOn(_ turn: Result<ReadTurns.Room?, QueryFailure>) {
-    guard !isDone else { return }
-    stopwatch.resume(at: exactNow)
-    switch turn {
-    case .success(let room):
-      hasTurn = true
-      self.room = self.room ?? room
-      proceed()
-    case .failure(let failure): fail(failure)
-    }
+  /// Ends the run if it is not.
+  private func isClientThere() -> Bool {
+    guard request.receiver?.isGone == true else { return true }
+    fail(.request(.overloaded("The client has disconnected")))
+    return false
   }
 
-  private func hasRoom(_ turns: ReadTurns, for bytes: Int) -> Bool {
-    if let room { return room.holds(bytes) }
-    room = turns.room(of: bytes, for: request.receiver)
-    return room != nil
+  /// - Returns: false if a large result finds no room. Then another run takes over.
+  private func reserveRoom(adding moreBytes: Int) -> Bool {
+    guard output.byteCount > ResultBudget.largeBytes, let budget = request.engine.resultBudget else { return true }
+    let bytes = output.byteCount + moreBytes
+    if room == nil { room = budget.room(of: bytes, for: request.receiver) }
+    if room?.holds(bytes) == true { return true }
+    startAgain(budget)
+    return false
+  }
+
+  private func start(in granted: Result<ResultBudget.Room, QueryFailure>) {
+    stopwatch.resume(at: exactNow)
+    do throws(QueryFailure) { room = try granted.get() } catch { return fail(error) }
+    proceed()
   }
 
   /// Lets go of what was read and reads it anew when there is room: for more of it, if this room was too small.
-  private func startAgain(_ turns: ReadTurns) {
+  private func startAgain(_ budget: ResultBudget) {
     isDone = true
-    let bytes = output.byteCount * (room == nil ? 1 : 2) + ReadTurns.stepBytes
+    let bytes = output.byteCount * (room == nil ? 1 : 2) + ResultBudget.stepBytes
     let now = exactNow
     let next = SelectRun(request, began: now, read: read, completion: completion)
     next.stopwatch.pause(at: now)
     request.readDeadline = request.fixedDeadline
-    turns.wait(request.receiver, for: bytes, isLarge: true) { next.goOn($0) }
+    budget.wait(request.receiver, for: bytes) { next.start(in: $0) }
   }
 
   // MARK: - The end
@@ -555,9 +561,7 @@ final class SelectRun {
   }
 
   private func finish(hasMore: Bool) {
-    if output.byteCount > ReadTurns.largeBytes, let turns = request.turns, !hasRoom(turns, for: output.byteCount) {
-      return startAgain(turns)
-    }
+    guard reserveRoom(adding: 0) else { return }
     isDone = true
     var rows: ResultRows
     do throws(QueryFailure) { rows = try output.finish() } catch { return completion(.failure(error)) }

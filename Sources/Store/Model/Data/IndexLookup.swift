@@ -25,6 +25,8 @@ public struct IndexLookup: Equatable, Sendable {
   public var limit: Int
   /// As `ReadCommand.isMajorityRead`.
   public var isMajorityRead = false
+  /// As `ReadCommand.workload`.
+  public var workload: Workload?
 
   public init(_ indexer: Indexer, tokens: TokenRange = .all, terms: Terms, positions: [ClusteringRange], limit: Int) {
     table = indexer.table.id
@@ -34,6 +36,16 @@ public struct IndexLookup: Equatable, Sendable {
     self.terms = terms
     self.positions = positions
     self.limit = min(limit, Self.maxLimit)
+  }
+
+  /// The size of its terms and positions.
+  public var byteCount: Int {
+    let termBytes =
+      switch terms {
+      case .between(let first, let last): first.count + last.count
+      case .nearest(let vector): vector.count
+      }
+    return positions.reduce(termBytes) { $0 + $1.byteCount }
   }
 
   /// A scan of the same rows. A replica that could not answer it cannot answer the lookup.
@@ -92,7 +104,8 @@ extension IndexLookup: ByteCodable {
     }
     writer.flag(isReversed)
     writer.count(limit)
-    if isMajorityRead { writer.flag(true) }
+    if isMajorityRead || workload != nil { writer.flag(isMajorityRead) }
+    workload?.encode(to: &writer)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -115,6 +128,7 @@ extension IndexLookup: ByteCodable {
     isReversed = try reader.flag()
     limit = max(1, try reader.count(max: Self.maxLimit))
     if !reader.isAtEnd { isMajorityRead = try reader.flag() }
+    if !reader.isAtEnd { workload = try Workload(from: &reader) }
   }
 }
 

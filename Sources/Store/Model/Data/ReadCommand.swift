@@ -17,6 +17,8 @@ public struct ClusteringRange: Hashable, Sendable {
 
   public static let all = ClusteringRange(start: [], end: [])
 
+  var byteCount: Int { MemoryLayout<Self>.size + start.count + end.count }
+
   public func contains(_ clustering: [UInt8]) -> Bool {
     !clustering.lexicographicallyPrecedes(start) && (end.isEmpty || clustering.lexicographicallyPrecedes(end))
   }
@@ -91,6 +93,8 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
   /// Whether most replicas are read, so that the result must include every acknowledged lightweight transaction.
   /// Nodes before 0.5.0 ignore it.
   public var isMajorityRead = false
+  /// Sent last, where older nodes ignore it. So it stays nil in a command that is part of another message.
+  public var workload: Workload?
 
   public init(
     table: UUID, incarnation: UInt32, scope: Scope, ranges: [ClusteringRange] = [.all], isReversed: Bool = false,
@@ -118,6 +122,16 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
     case .range(let range, _): rest.scope = .range(range, after: end)
     }
     return rest
+  }
+
+  /// The size of its keys and ranges.
+  public var byteCount: Int {
+    let keyBytes =
+      switch scope {
+      case .partition(let key): key.bytes.count
+      case .range(_, let cursor): (cursor?.key.bytes.count ?? 0) + (cursor?.clustering?.count ?? 0)
+      }
+    return ranges.reduce(keyBytes) { $0 + $1.byteCount }
   }
 
   /// The same rows with all their columns.
@@ -151,13 +165,17 @@ extension ReadCommand {
       writer.lengthPrefixed(range.end)
     }
     let majority: UInt8 = isMajorityRead ? 8 : 0
-    writer.uint8((isReversed ? 1 : 0) | (wantsStatics ? 2 : 0) | (columns != nil ? 4 : 0) | majority)
+    let hasWorkload: UInt8 = workload != nil ? 16 : 0
+    let shape: UInt8 = (isReversed ? 1 : 0) | (wantsStatics ? 2 : 0) | (columns != nil ? 4 : 0)
+    writer.uint8(shape | majority | hasWorkload)
     writer.varint(UInt64(rowLimit))
     writer.varint(UInt64(rowLimitPerPartition))
     writer.int64(nowInSeconds)
-    guard let columns else { return }
-    writer.count(columns.count)
-    for column in columns { writer.varint(UInt64(column)) }
+    if let columns {
+      writer.count(columns.count)
+      for column in columns { writer.varint(UInt64(column)) }
+    }
+    workload?.encode(to: &writer)
   }
 
   fileprivate static func encode(_ key: PartitionKey, to writer: inout ByteWriter) {
@@ -204,6 +222,7 @@ extension ReadCommand {
       wantsStatics: flags & 2 != 0, rowLimit: rowLimit, rowLimitPerPartition: perPartition,
       columns: flags & 4 != 0 ? try Self.decodeColumns(from: &reader) : nil, nowInSeconds: now)
     isMajorityRead = flags & 8 != 0
+    if flags & 16 != 0 { workload = try Workload(from: &reader) }
   }
 
   private static func decodeColumns(from reader: inout ByteReader) throws(DecodeError) -> [UInt16] {

@@ -16,8 +16,9 @@ import Base
 struct LoginLimits: Sendable {
   /// Checks that wait for one place, and as many for each who was let in there before.
   var maxWaitingOfPlace = 8
-  /// Checks that wait in each of the three lines: some six seconds of work.
+  /// Checks that wait in each of the three lines. It bounds their memory.
   var maxWaiting = 128
+  var wait = Backlog.Limits(burst: .seconds(5), standing: .seconds(2))
   /// With so many wrong passwords the pauses begin.
   var maxFailures = 5
   /// Each further pause is twice as long.
@@ -53,18 +54,27 @@ struct LoginQueue<Check> {
   /// Some of the waiting, in turns by `Key`.
   private struct Line<Key: Hashable> {
     private var queue = FairQueue<Key, Waiting>()
-    private var count = 0
+    private var backlog = Backlog()
 
-    mutating func append(_ waiting: Waiting, of key: Key, _ limits: LoginLimits) -> LoginRefusal? {
-      guard count < limits.maxWaiting, queue.count(of: key) < limits.maxWaitingOfPlace else { return .full }
+    mutating func append(_ waiting: Waiting, of key: Key, _ limits: LoginLimits, now: Instant) -> LoginRefusal? {
+      let own = queue.count(of: key)
+      guard backlog.count < limits.maxWaiting, own < limits.maxWaitingOfPlace,
+        backlog.admits(behind: (own + 1) * queue.clientCount, within: limits.wait, now: now)
+      else { return .full }
       queue.append(waiting, of: key)
-      count += 1
+      backlog.added(now: now)
       return nil
     }
 
-    mutating func takeNext() -> Waiting? {
+    mutating func takeAll(where isOver: (Check) -> Bool) -> [Check] {
+      let taken = queue.takeAll { isOver($0.check) }
+      backlog.dropped(taken.count)
+      return taken.map(\.check)
+    }
+
+    mutating func takeNext(now: Instant) -> Waiting? {
       guard let next = queue.takeNext() else { return nil }
-      count -= 1
+      backlog.started(now: now)
       return next
     }
   }
@@ -94,15 +104,23 @@ struct LoginQueue<Check> {
   /// - Returns: nil if the check waits from now on.
   mutating func append(_ check: Check, of client: LoginClient, now: Instant) -> LoginRefusal? {
     if let pause = pause(of: client, now: now) { return pause }
-    if letIn.get(client) != nil { return known.append((client, check), of: client, limits) }
-    if suspected.get(client.place) != nil { return suspects.append((client, check), of: client.place, limits) }
-    return strangers.append((client, check), of: client.place, limits)
+    if letIn.get(client) != nil { return known.append((client, check), of: client, limits, now: now) }
+    if suspected.get(client.place) != nil {
+      return suspects.append((client, check), of: client.place, limits, now: now)
+    }
+    return strangers.append((client, check), of: client.place, limits, now: now)
   }
 
   /// The check whose turn it is; with a refusal if a pause has begun since it came.
   mutating func takeNext(now: Instant) -> (check: Check, refusal: LoginRefusal?)? {
-    guard let next = known.takeNext() ?? strangers.takeNext() ?? suspects.takeNext() else { return nil }
+    guard let next = known.takeNext(now: now) ?? strangers.takeNext(now: now) ?? suspects.takeNext(now: now) else {
+      return nil
+    }
     return (next.check, pause(of: next.client, now: now))
+  }
+
+  mutating func takeAll(where isOver: (Check) -> Bool) -> [Check] {
+    known.takeAll(where: isOver) + strangers.takeAll(where: isOver) + suspects.takeAll(where: isOver)
   }
 
   /// A client's password was found right or wrong.

@@ -57,7 +57,17 @@ public final class PasswordChecker {
   /// What waits for its turn.
   private enum Work {
     case check(Check)
-    case hash([UInt8], salt: [UInt8], (Result<StoredPassword, LoginRefusal>) -> Void)
+    case hash([UInt8], salt: [UInt8], Waiter<StoredPassword>)
+  }
+
+  private struct Waiter<Value> {
+    var isAbandoned: () -> Bool
+    var completion: (Result<Value, LoginRefusal>) -> Void
+  }
+
+  private struct Queued {
+    var work: Work
+    var since: Instant
   }
 
   public internal(set) var counters = Counters()
@@ -68,9 +78,9 @@ public final class PasswordChecker {
   /// This process' alone: what is remembered means nothing elsewhere.
   private let key: [UInt8]
   private let decoy: StoredPassword
-  private var queue: LoginQueue<Work>
+  private var queue: LoginQueue<Queued>
   private var running = 0
-  private var waiters: [[UInt8]: [Completion]] = [:]
+  private var waiters: [[UInt8]: [Waiter<Bool>]] = [:]
   private var remembered: [[UInt8]: Instant] = [:]
 
   public init(world: World, configuration: Configuration = .init()) {
@@ -97,10 +107,12 @@ public final class PasswordChecker {
   ///   - place: where it comes from, as far as the client cannot choose. Clients of one place share its turns.
   ///   - stored: nil where nobody has this name.
   ///   - isCurrent: whether `stored` is still what it is to be checked against.
+  ///   - isAbandoned: whether the client has given up. Then the check is refused instead of waiting on.
   ///   - completion: runs on the loop, once, possibly within the call.
   public func check(
     _ password: [UInt8], or alternatives: [[UInt8]] = [], of name: String, from place: String,
-    against stored: StoredPassword?, isCurrent: @escaping () -> Bool = { true }, completion: @escaping Completion
+    against stored: StoredPassword?, isCurrent: @escaping () -> Bool = { true },
+    isAbandoned: @escaping () -> Bool = { false }, completion: @escaping Completion
   ) {
     let client = LoginClient(name: name, place: place)
     let now = world.clock.now
@@ -116,27 +128,30 @@ public final class PasswordChecker {
       queue.checked(client, isRight: true, now: now)
       return completion(.success(true))
     }
+    let waiter = Waiter(isAbandoned: isAbandoned, completion: completion)
     if let waiting = waiters[check.id] {
       guard waiting.count < configuration.maxWaitersOfCheck else { return refuse(.full, completion) }
-      waiters[check.id]?.append(completion)
+      waiters[check.id]?.append(waiter)
       return
     }
-    if let refusal = queue.append(.check(check), of: client, now: now) { return refuse(refusal, completion) }
-    waiters[check.id] = [completion]
+    if let refusal = queue.append(Queued(work: .check(check), since: now), of: client, now: now) {
+      return refuse(refusal, completion)
+    }
+    waiters[check.id] = [waiter]
     runNext()
   }
 
   /// Makes what a new password is checked against.
   /// - Parameter salt: nil for a random one.
   public func hash(
-    _ password: [UInt8], salt: [UInt8]? = nil, from place: String,
+    _ password: [UInt8], salt: [UInt8]? = nil, from place: String, isAbandoned: @escaping () -> Bool = { false },
     completion: @escaping (Result<StoredPassword, LoginRefusal>) -> Void
   ) {
-    let work = Work.hash(password, salt: salt ?? Self.random(StoredPassword.saltBytes, world), completion)
-    let client = LoginClient(name: "", place: place)
-    if let refusal = queue.append(work, of: client, now: world.clock.now) {
-      counters.overloaded += 1
-      return completion(.failure(refusal))
+    let waiter = Waiter(isAbandoned: isAbandoned, completion: completion)
+    let work = Work.hash(password, salt: salt ?? Self.random(StoredPassword.saltBytes, world), waiter)
+    let now = world.clock.now
+    if let refusal = queue.append(Queued(work: work, since: now), of: LoginClient(name: "", place: place), now: now) {
+      return refuse(refusal, completion)
     }
     runNext()
   }
@@ -159,18 +174,36 @@ public final class PasswordChecker {
     return hmacSHA256(key: key, message.bytes)
   }
 
+  private func dropAbandoned() {
+    let abandoned = queue.takeAll { queued in
+      switch queued.work {
+      case .check(let check): waiters[check.id]?.allSatisfy { $0.isAbandoned() } ?? true
+      case .hash(_, _, let waiter): waiter.isAbandoned()
+      }
+    }
+    for queued in abandoned { refuse(queued.work, .full) }
+  }
+
   private func runNext() {
-    while running < configuration.maxRunning, let (work, refusal) = queue.takeNext(now: world.clock.now) {
-      switch work {
-      case .check(let check): run(check, refusal)
-      case .hash(let password, let salt, let completion):
-        if let refusal { completion(.failure(refusal)) } else { run(password, salt: salt, completion) }
+    let now = world.clock.now
+    while running < configuration.maxRunning, let (queued, refusal) = queue.takeNext(now: now) {
+      world.scheduler.meter.noteWait(in: .passwords, .starting, since: queued.since, now: now)
+      switch (queued.work, refusal) {
+      case (_, let refusal?): refuse(queued.work, refusal)
+      case (.check(let check), nil): run(check)
+      case (.hash(let password, let salt, let waiter), nil): run(password, salt: salt, waiter.completion)
       }
     }
   }
 
-  private func run(_ check: Check, _ refusal: LoginRefusal?) {
-    if let refusal { return refuse(check, refusal) }
+  private func refuse(_ work: Work, _ refusal: LoginRefusal) {
+    switch work {
+    case .check(let check): refuse(check, refusal)
+    case .hash(_, _, let waiter): refuse(refusal, waiter.completion)
+    }
+  }
+
+  private func run(_ check: Check) {
     // Found right for another place meanwhile.
     if isRemembered(check) { return finish(check, isRight: true) }
     let matches: @Sendable () -> Bool = { [forms = check.forms, stored = check.stored] in
@@ -198,8 +231,9 @@ public final class PasswordChecker {
     running += 1
     counters.checks += 1
     do throws(WorkersRefused) {
-      try world.workers.run(work) { [self] value in
+      try world.workers.at(.starting).run(work) { [self] value in
         running -= 1
+        dropAbandoned()
         completion(value)
         runNext()
       }
@@ -215,7 +249,7 @@ public final class PasswordChecker {
     queue.checked(check.client, isRight: isRight, now: world.clock.now)
     for waiter in waiters.removeValue(forKey: check.id) ?? [] {
       if isRight { counters.succeeded += 1 } else { counters.failed += 1 }
-      waiter(.success(isRight))
+      waiter.completion(.success(isRight))
     }
   }
 
@@ -227,10 +261,11 @@ public final class PasswordChecker {
   }
 
   private func refuse(_ check: Check, _ refusal: LoginRefusal) {
-    for waiter in waiters.removeValue(forKey: check.id) ?? [] { refuse(refusal, waiter) }
+    for waiter in waiters.removeValue(forKey: check.id) ?? [] { refuse(refusal, waiter.completion) }
   }
 
-  private func refuse(_ refusal: LoginRefusal, _ completion: Completion) {
+  private func refuse<Value>(_ refusal: LoginRefusal, _ completion: (Result<Value, LoginRefusal>) -> Void) {
+    if refusal == .full { world.scheduler.meter.noteShed(.starting) }
     counters.overloaded += 1
     completion(.failure(refusal))
   }

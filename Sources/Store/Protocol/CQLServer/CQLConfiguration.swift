@@ -16,8 +16,6 @@ public struct CQLConfiguration: Sendable {
   public var maxUnsentBytes = 8 << 20
   /// Large results on all connections: being built, or waiting to be sent. Over it the next ones wait.
   public var maxResultBytes = 96 << 20
-  /// Requests taken within one turn of the loop. Over it connections are read in the next one.
-  var maxRequestsPerTurn = 1024
   /// What a client may take before it is ready for requests.
   var stranger = Stranger.Limits()
   /// Within it a client takes `minSentBytes` of what waits for it, or all of it; else its connection is closed.

@@ -13,6 +13,11 @@ public final class IndexCalls: LookupTransport {
   /// Lookups that take more than one step, at once.
   private static let maxLongSearches = 64
 
+  private struct Search {
+    let steps: IndexSearch
+    let deadline: Instant
+  }
+
   private let call: Call<IndexLookup, IndexMatches>
   private let store: Store
   private let replica: LocalReplica
@@ -26,7 +31,7 @@ public final class IndexCalls: LookupTransport {
     self.replica = replica
     self.calls = calls
     self.workers = workers
-    call.serve { [unowned self] in serve($0, $1, $2) }
+    call.serve { [unowned self] lookup, asker, answer in inTurn(lookup, answer) { self.serve(lookup, asker, answer) } }
   }
 
   public func lookUp(
@@ -35,10 +40,18 @@ public final class IndexCalls: LookupTransport {
     call.ask(lookup, of: hostID, completion: completion)
   }
 
+  private func inTurn(
+    _ lookup: IndexLookup, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, _ step: @escaping () -> Void
+  ) {
+    let workload = lookup.workload ?? .unspecified
+    if calls.readQueue.world.scheduler.mayRun(workload) { return step() }
+    calls.readQueue.enqueue(workload, bytes: lookup.byteCount, answer: answer, read: step)
+  }
+
   private func serve(
     _ lookup: IndexLookup, _ asker: UUID, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion
   ) {
-    let search = IndexSearch(lookup, in: store)
+    let search = Search(steps: IndexSearch(lookup, in: store), deadline: calls.readQueue.deadline)
     let isHeld = calls.decisions?.hold(lookup.scan) { [self] isKnown in
       guard isKnown else {
         return answer(.failure(.failed("the outcome of a pending lightweight transaction is unknown")))
@@ -49,7 +62,7 @@ public final class IndexCalls: LookupTransport {
   }
 
   private func step(
-    _ search: IndexSearch, _ lookup: IndexLookup, _ asker: UUID,
+    _ search: Search, _ lookup: IndexLookup, _ asker: UUID,
     _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, attempt: ReadAttempt = .first
   ) {
     do throws(PeerFailure) {
@@ -58,17 +71,22 @@ public final class IndexCalls: LookupTransport {
       let stepped: IndexMatches??
       do throws(StorageFailure) {
         if store.quarantine.lacks(lookup.scan) { throw .quarantined }
-        stepped = try store.inMemory(attempt, search.step)
+        stepped = try store.inMemory(attempt, search.steps.step)
       } catch { throw PeerFailure(error) }
       guard let outcome = stepped else {
         return try replica.retry(after: attempt) { [self] in step(search, lookup, asker, answer, attempt: $0) }
       }
       if let outcome { return answer(.success(outcome)) }
-      guard longSearches < Self.maxLongSearches else { throw .overloaded }
+      guard longSearches < Self.maxLongSearches, calls.readQueue.world.clock.now < search.deadline else {
+        throw .overloaded
+      }
       do throws(WorkersRefused) {
-        try search.resume(on: workers) { [self] in
-          longSearches -= 1
-          step(search, lookup, asker, answer)
+        let workload = lookup.workload ?? .unspecified
+        try search.steps.resume(on: workers.at(workload.priority)) { [self] in
+          calls.readQueue.world.scheduler.enqueue(workload) { [self] in
+            longSearches -= 1
+            step(search, lookup, asker, answer)
+          }
         }
       } catch { throw .overloaded }
       longSearches += 1

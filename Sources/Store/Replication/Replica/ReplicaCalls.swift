@@ -6,6 +6,7 @@ import Coordinator
 import Data
 import Peers
 import Storage
+import World
 
 /// Loop-bound.
 public final class ReplicaCalls {
@@ -23,6 +24,7 @@ public final class ReplicaCalls {
   let bequeath: Call<Bequest, Acknowledgement>
   let storeBatch: Call<KeptBatch, Acknowledgement>
   let removeBatch: Call<UUID, Acknowledgement>
+  let readQueue: ReadQueue
   private let localHostID: UUID
   private let tickEnd: TickEnd
   private let replica: LocalReplica
@@ -37,7 +39,8 @@ public final class ReplicaCalls {
   public private(set) var forwardsServed: UInt64 = 0
 
   public init(
-    peers: Peers, replica: LocalReplica, batchlog: Batchlog, hints: HintStore, onUnknownTable: @escaping (UUID) -> Void
+    peers: Peers, replica: LocalReplica, batchlog: Batchlog, hints: HintStore,
+    readTimeout: Duration = RequestCoordinator.Configuration().readTimeout, onUnknownTable: @escaping (UUID) -> Void
   ) {
     write = Call(.write, peers)
     read = Call(.read, peers)
@@ -49,6 +52,7 @@ public final class ReplicaCalls {
     bequeath = Call(.bequeath, peers)
     storeBatch = Call(.storeBatch, peers)
     removeBatch = Call(.removeBatch, peers)
+    readQueue = ReadQueue(world: peers.world, timeout: readTimeout)
     localHostID = peers.localHostID
     tickEnd = peers.tickEnd
     self.replica = replica
@@ -105,6 +109,16 @@ public final class ReplicaCalls {
 
   /// - Parameter lane: `bulk` where a node fetches ranges, from all their replicas.
   private func read(
+    _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion
+  ) {
+    let workload = lane == .bulk ? Workload(.background, .scan) : (command.workload ?? .unspecified)
+    if readQueue.world.scheduler.mayRun(workload) { return readInTurn(command, asker, lane, answer) }
+    readQueue.enqueue(workload, bytes: command.byteCount, answer: answer) {
+      self.readInTurn(command, asker, lane, answer)
+    }
+  }
+
+  private func readInTurn(
     _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion
   ) {
     do throws(PeerFailure) {

@@ -21,6 +21,16 @@ import Testing
     return taken
   }
 
+  @Test(arguments: [50, 500]) mutating func theQueueHoldsTwoSecondsOnAnyMachine(checkMilliseconds: Int) {
+    var now = at(0)
+    for round in 0..<400 {
+      now = now + .milliseconds(checkMilliseconds)
+      _ = queue.takeNext(now: now)
+      for client in 0..<5 { _ = queue.append("", of: LoginClient(name: "", place: "\(round).\(client)"), now: now) }
+    }
+    #expect((2000...2500).contains(takeAll(now: now).count * checkMilliseconds))
+  }
+
   @Test mutating func placesTakeTurns() {
     for name in ["a", "b", "c"] { #expect(ask(name, from: "1") == nil) }
     #expect(ask("d", from: "2") == nil)

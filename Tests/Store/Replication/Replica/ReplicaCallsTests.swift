@@ -82,6 +82,33 @@ private final class ReplicaBed {
 private typealias Outcome = Result<Acknowledgement, PeerFailure>
 
 @Suite struct ReplicaCallsTests {
+  @Test(arguments: [0, 1]) func aBusyReplicaReadsByPriority(replica: Int) throws {
+    let bed = try ReplicaBed()
+    bed.nodes[replica].peers.world.scheduler.sliceNanoseconds = 0
+    var answered: [Priority] = []
+    for priority in [Priority.background, .outside, .streaming] {
+      var command = ReplicaBed.command(1)
+      command.workload = Workload(priority)
+      bed.calls.read(command, at: bed.nodes[replica].host, over: .requests) {
+        if case .success = $0 { answered.append(priority) }
+      }
+    }
+    bed.net.pump()
+    #expect(answered == [.streaming, .outside, .background])
+  }
+
+  @Test func aBusyReplicaDropsLateReadsButNoWrite() throws {
+    let bed = try ReplicaBed()
+    let node = bed.nodes[0]
+    node.peers.world.scheduler.sliceNanoseconds = 0
+    var read: Result<ReadResponse, PeerFailure>?
+    bed.calls.read(ReplicaBed.command(1), at: node.host, over: .requests) { read = $0 }
+    bed.calls.apply(bed.mutation(1), at: node.host) { _ in }
+    bed.net.pass(.seconds(6))
+    #expect(read == .failure(.overloaded))
+    #expect(try node.rows(1) == 1)
+  }
+
   @Test(arguments: Lane.allCases) func writesAndReadsAreAlikeHereAndElsewhere(lane: Lane) throws {
     let bed = try ReplicaBed()
     for (number, node) in bed.nodes.enumerated() {

@@ -1,11 +1,8 @@
-// Whose read comes next, and which results are built at all: so that no client takes the node's time from the others,
-// nor its memory by asking for what it does not fetch.
+// Bounds the memory of large results, so that no client takes it by asking for what it does not fetch.
 //
-// Most reads are small and begin at once. What this node reads within one turn of its loop is bounded, though; over
-// that a read waits for the next turns, in which clients come one after the other, and those that ask for large results
-// after all others. A large result also needs room, out of one budget for the whole node, from its first portion until
-// its client has fetched it. While there is none, what was read of it is let go, and is read anew once there is: what
-// waits takes next to no memory. Who waits for too long is told OVERLOADED; whose connection has ended waits no more.
+// A large result needs room in one budget for the whole node, from its first portion until its client has fetched it.
+// While there is none, what was read is dropped and read again later, so a waiting query holds almost no memory.
+// A query that waits too long gets OVERLOADED.
 
 import Base
 import Data
@@ -18,17 +15,16 @@ public protocol ResultReceiver: AnyObject {
   var isGone: Bool { get }
   /// Bytes of results that are made and not fetched.
   var unsentBytes: Int { get }
+  var workload: Workload { get }
 }
 
 /// Loop-bound.
-public final class ReadTurns {
+public final class ResultBudget {
   public struct Limits: Sendable {
     /// Large results on the whole node: being built, or waiting to be fetched.
     public var maxResultBytes = 96 << 20
     /// Who has more to fetch gets no further large result.
     public var maxUnsentBytes = 8 << 20
-    /// What this node's replica reads for clients in one turn of the loop.
-    var maxTurnBytes = 2 << 20
     /// For a large result to wait for room.
     var maxWait: Duration = .seconds(10)
 
@@ -48,36 +44,35 @@ public final class ReadTurns {
 
   private struct Waiting {
     var receiver: (any ResultReceiver)?
-    /// Room that is needed first; 0 for none.
     var bytes: Int
     var deadline: Instant
-    var go: (Result<Room?, QueryFailure>) -> Void
+    var go: (Result<Room, QueryFailure>) -> Void
   }
 
   /// Room for one result, given back with the last reference to it.
   final class Room {
-    private let turns: ReadTurns
+    private let budget: ResultBudget
     private let receiver: (any ResultReceiver)?
     private var bytes: Int
 
-    fileprivate init(_ turns: ReadTurns, _ receiver: (any ResultReceiver)?, bytes: Int) {
-      self.turns = turns
+    fileprivate init(_ budget: ResultBudget, _ receiver: (any ResultReceiver)?, bytes: Int) {
+      self.budget = budget
       self.receiver = receiver
       self.bytes = bytes
-      turns.reservedBytes += bytes
+      budget.reservedBytes += bytes
     }
 
     deinit {
-      turns.reservedBytes -= bytes
-      if let receiver { turns.holders[ObjectIdentifier(receiver)] = receiver }
-      turns.hasRoom()
+      budget.reservedBytes -= bytes
+      if let receiver { budget.holders[ObjectIdentifier(receiver)] = receiver }
+      budget.hasRoom()
     }
 
     /// - Returns: false where there is not so much; then it is as before.
     func holds(_ wanted: Int) -> Bool {
       if wanted <= bytes { return true }
-      guard turns.hasRoom(for: wanted - bytes, beside: bytes) else { return false }
-      turns.reservedBytes += wanted - bytes
+      guard budget.hasRoom(for: wanted - bytes, beside: bytes) else { return false }
+      budget.reservedBytes += wanted - bytes
       bytes = wanted
       return true
     }
@@ -86,10 +81,6 @@ public final class ReadTurns {
   private let limits: Limits
   private let clock: any Clock
   private let timers: any Timers
-  /// What the reads of this turn came to, as far as they were done here.
-  public var localReads = ReadWork()
-  /// Reads of clients that have asked for nothing large, as far as is known.
-  private var small = FairQueue<ObjectIdentifier, Waiting>()
   private var large = FairQueue<ObjectIdentifier, Waiting>()
   private var reservedBytes = 0
   /// Who may have much to fetch.
@@ -102,14 +93,6 @@ public final class ReadTurns {
     self.timers = timers
     self.limits = limits
   }
-
-  /// Whether a read may begin without waiting.
-  func isOpen(isLarge: Bool) -> Bool {
-    localReads.bytes < limits.maxTurnBytes && small.isEmpty && (!isLarge || large.isEmpty)
-  }
-
-  /// The loop's turn is over: the next may read as much again.
-  public func endTurn() { localReads.bytes = 0 }
 
   // MARK: Room
 
@@ -144,21 +127,11 @@ public final class ReadTurns {
 
   // MARK: Waiting
 
-  /// - Parameters:
-  ///   - bytes: room that is needed first; 0 for none.
-  ///   - go: called once, in a later turn, with that room, or with why the read is not to be.
-  func wait(
-    _ receiver: (any ResultReceiver)?, for bytes: Int, isLarge: Bool,
-    _ go: @escaping (Result<Room?, QueryFailure>) -> Void
-  ) {
-    let waiting = Waiting(receiver: receiver, bytes: bytes, deadline: clock.now + limits.maxWait, go: go)
-    let client = ObjectIdentifier(receiver ?? self)
-    if isLarge || large.count(of: client) > 0 || holders[client] != nil {
-      large.append(waiting, of: client)
-    } else {
-      small.append(waiting, of: client)
-    }
-    arm(after: bytes == 0 ? .zero : Self.lookInterval)
+  /// - Parameter go: called once, in a later turn, with the room or with the reason why there is none.
+  func wait(_ receiver: (any ResultReceiver)?, for bytes: Int, _ go: @escaping (Result<Room, QueryFailure>) -> Void) {
+    let entry = Waiting(receiver: receiver, bytes: bytes, deadline: clock.now + limits.maxWait, go: go)
+    large.append(entry, of: ObjectIdentifier(receiver ?? self))
+    arm(after: Self.lookInterval)
   }
 
   private func arm(after delay: Duration) {
@@ -172,30 +145,25 @@ public final class ReadTurns {
   private func turn() {
     timer = nil
     timerDue = .never
-    // Who waited has this share whatever newcomers have read.
-    endTurn()
     endThoseOver()
-    while localReads.bytes < limits.maxTurnBytes, let next = small.takeNext() { next.go(.success(nil)) }
-    // One at least: however many small reads there are, large results are built too.
-    repeat {
+    while true {
       var room: Room?
       let next = large.takeNext { waiting in
-        if waiting.bytes > 0 { room = self.room(of: waiting.bytes, for: waiting.receiver) }
-        return waiting.bytes == 0 || room != nil
+        room = self.room(of: waiting.bytes, for: waiting.receiver)
+        return room != nil
       }
-      guard let next else { break }
+      guard let next, let room else { break }
       next.go(.success(room))
-    } while localReads.bytes < limits.maxTurnBytes
-    if !small.isEmpty || !isOpen(isLarge: false) { arm(after: .zero) }
+    }
     if !large.isEmpty { arm(after: Self.lookInterval) }
   }
 
   private func endThoseOver() {
     let gone = QueryFailure.request(.overloaded("The client has disconnected"))
     let isGone = { (waiting: Waiting) in waiting.receiver?.isGone ?? false }
-    for over in small.takeAll(where: isGone) + large.takeAll(where: isGone) { over.go(.failure(gone)) }
+    for over in large.takeAll(where: isGone) { over.go(.failure(gone)) }
     let now = clock.now
-    let late = large.takeAll { $0.bytes > 0 && now >= $0.deadline }
+    let late = large.takeAll { now >= $0.deadline }
     for over in late {
       let text =
         "Too many large results are waiting for clients to read them; retry, use another node, or request less data"
