@@ -151,8 +151,8 @@ let modules: [Module] = [
   Module("Sources/Store/Protocol/Access", imports: ["Base", "Crypto", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/CQLServer",
-    imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "Sessions", "World"],
-    tests: ["Metadata", "TestStore", "TestWorld"]),
+    imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Metadata", "Query", "Ring", "Sessions", "World"],
+    tests: ["TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/ExternalStore",
@@ -360,7 +360,7 @@ let modules: [Module] = [
     "Sources/Commands/Operate",
     imports: [
       "Accounts", "Backup", "Base", "Branding", "CLI", "Canary", "Configure", "Connect", "Crypto", "Data", "Frames",
-      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Storage", "Web", "World",
+      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Storage", "Text", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Serve",
@@ -382,9 +382,9 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Publish",
     imports: [
-      "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Connect", "Crypto", "Data", "Delivery", "Encoding",
-      "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Records", "Shots",
-      "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
+      "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Connect", "Crypto", "Delivery", "Encoding", "Events",
+      "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Records", "Shots", "Storefront",
+      "Text", "Titles", "ViewingReports", "Web", "World",
     ], system: ["Glibc"], tests: nil),
   Module(
     "Sources/Commands/Support",

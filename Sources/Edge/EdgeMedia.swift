@@ -54,7 +54,7 @@ final class EdgeMedia {
 
   var route: Route {
     let route = Route(
-      .get, MediaPath.published("{path...}").text, access: .open, importance: .playback, operation: "media",
+      .get, MediaPath.published("{path...}").text, access: .open, priority: .streaming, operation: "media",
       summary: "Returns a published file, as a node does.",
       answers: [
         (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),

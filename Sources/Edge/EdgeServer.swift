@@ -149,7 +149,7 @@ public final class EdgeServer {
 
   private var healthRoute: Route {
     Route(
-      .get, "/health", access: .open, importance: .operating, operation: "health",
+      .get, "/health", access: .open, priority: .cluster, operation: "health",
       summary: "Says whether players should be sent here.", answers: [(200, "Yes."), (503, "No; see detail.")],
       result: .binary
     ) { _ in

@@ -22,7 +22,7 @@ struct BrandRoutes {
 
   private func asset(on listener: RouteListener, operation: String) -> Route {
     Route(
-      .get, "/brand/{digest}/{file}", access: .open, listener: listener, importance: .playback, operation: operation,
+      .get, "/brand/{digest}/{file}", access: .open, listener: listener, priority: .streaming, operation: operation,
       summary: "Returns the service's current logo, icon, colours or translation.",
       answers: [(200, "The file."), (404, "The service has no such file.")], result: .binary
     ) { request in

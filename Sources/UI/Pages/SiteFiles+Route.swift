@@ -7,7 +7,7 @@ extension SiteFiles {
   /// They cost next to nothing, and a page that lacks one is no page: so they are refused last.
   static func route(listener: RouteListener, operation: String) -> Route {
     Route(
-      .get, "/assets/{version}/{path...}", access: .open, listener: listener, importance: .playback,
+      .get, "/assets/{version}/{path...}", access: .open, listener: listener, priority: .streaming,
       operation: operation, summary: "Returns a static asset of the web app.",
       answers: [(200, "The file."), (404, "No such asset in this release.")],
       result: .binary

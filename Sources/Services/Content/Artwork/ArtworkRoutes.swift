@@ -24,13 +24,13 @@ extension ArtworkService: Service {
   private var viewerRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/titles/{video_id}/poster", access: .open, importance: .browsing, operation: "poster",
+        .get, "/api/v1/titles/{video_id}/poster", access: .open, priority: .browsing, operation: "poster",
         summary: "Returns a live title's poster: the uploaded image, else a video frame, else a generated poster.",
         query: Self.query,
         answers: Self.answers, result: .binary
       ) { request in try await self.show(.poster, request) },
       Route(
-        .get, "/api/v1/titles/{video_id}/artwork/{kind}", access: .open, importance: .browsing, operation: "artwork",
+        .get, "/api/v1/titles/{video_id}/artwork/{kind}", access: .open, priority: .browsing, operation: "artwork",
         summary: "Returns a live title's artwork of one kind: \(ArtworkKind.names).", query: Self.query,
         answers: Self.answers, result: .binary
       ) { request in try await self.show(request.kind, request) },

@@ -66,7 +66,7 @@ extension CatalogService: Service {
   private var viewerRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/titles", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/titles", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "searchTitles",
         summary: "Searches titles and people, allowing typos and partial words. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
@@ -74,7 +74,7 @@ extension CatalogService: Service {
         result: .response(SearchPage.self)
       ) { request in WebResponse(tagged: try self.search(request), for: request) },
       Route(
-        .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "suggestions",
         summary: "Returns autocomplete suggestions for a partly typed query.",
         query: [Profile.field, RouteField("q", .string)],
@@ -86,7 +86,7 @@ extension CatalogService: Service {
         return WebResponse(Suggestions(suggestions: found))
       },
       Route(
-        .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "title",
         summary: "Returns a title's details, with the episodes that the profile may see and its progress in each.",
         query: [
@@ -171,7 +171,7 @@ extension CatalogService: Service {
   private var bulkRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/catalog", access: .content, importance: .browsing, operation: "exportTitles",
+        .get, "/api/v1/catalog", access: .content, priority: .browsing, operation: "exportTitles",
         summary: "Exports all titles, live or not, in the import format.", query: [Cursors.field],
         answers: [(200, "A page of titles, in no particular order."), Self.noStore],
         result: .response(ExportPage.self)
@@ -195,7 +195,7 @@ extension CatalogService: Service {
         return WebResponse(try await titles.run(request.body))
       },
       Route(
-        .get, "/api/v1/catalog/changes", access: .content, importance: .browsing, operation: "titleChanges",
+        .get, "/api/v1/catalog/changes", access: .content, priority: .browsing, operation: "titleChanges",
         summary: "Lists title changes in order, up to a week back. To continue, pass next as after.",
         query: [
           RouteField("after", .string, format: "uuid", isRequired: false, "The next field of the previous response.")

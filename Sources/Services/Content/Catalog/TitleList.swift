@@ -133,7 +133,7 @@ extension [UInt8] {
 extension CatalogService {
   var listRoute: Route {
     Route(
-      .get, "/api/v1/catalog-entries", access: .content, importance: .browsing, operation: "listTitles",
+      .get, "/api/v1/catalog-entries", access: .content, priority: .browsing, operation: "listTitles",
       summary: "Finds titles in any state, \(TitleListQuery.pageTitles) per page. It may be two seconds behind.",
       query: TitleListQuery.fields,
       answers: [

@@ -11,7 +11,7 @@ extension EventService: Service {
   public var routes: [Route] {
     [
       Route(
-        .post, "/api/v1/playback/events", access: .profile, lookup: .remembered, importance: .browsing,
+        .post, "/api/v1/playback/events", access: .profile, lookup: .remembered, priority: .browsing,
         operation: "playbackEvents",
         summary: "Records a batch of player events. Send one about every minute. Retries are safe.",
         body: .request(EventBatch.self),

@@ -2,6 +2,7 @@
 
 import Base
 import Recommend
+import Sessions
 import Titles
 import Viewers
 import Web
@@ -10,12 +11,14 @@ extension HomeService: Service {
   public static var settings: [any SettingsGroup.Type] { [HomeSettings.self] }
 
   private static let maxRows: Int64 = 50
+  /// An overloaded node sends about one screen, and a cursor for the rest.
+  private static let degradedRows = 3
   private static let firstPicks = 24
 
   public var routes: [Route] {
     [
       Route(
-        .get, "/api/v1/home", access: .profile, lookup: .withEpoch, importance: .browsing, operation: "home",
+        .get, "/api/v1/home", access: .profile, lookup: .withEpoch, priority: .browsing, operation: "home",
         summary: "Returns a profile's home page: its personal and editors' rows, without empty ones.",
         query: [
           Profile.field, RouteField("limit", .integer, isRequired: false, "Maximum number of rows. Default: all."),
@@ -25,7 +28,7 @@ extension HomeService: Service {
         result: .response(HomePage.self)
       ) { request in try await self.home(request) },
       Route(
-        .get, "/api/v1/home/rows/{row_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
+        .get, "/api/v1/home/rows/{row_id}", access: .profile, lookup: .withEpoch, priority: .browsing,
         operation: "homeRow", summary: "Returns more titles of a row, starting at its next_cursor.",
         query: [
           Profile.field, Cursors.field,
@@ -33,7 +36,7 @@ extension HomeService: Service {
         ], answers: [(200, "Up to \(Page.rowTitles) titles.")] + Profile.refusals, result: .response(HomeRow.self)
       ) { request in try await self.row(request) },
       Route(
-        .get, "/api/v1/home/why/{video_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
+        .get, "/api/v1/home/why/{video_id}", access: .profile, lookup: .withEpoch, priority: .browsing,
         operation: "whyOffered", summary: "Explains why a title is on a profile's home page.", query: [Profile.field],
         answers: [(200, "One reason for each row that has the title. Empty if no row has it.")] + Profile.refusals,
         result: .response(APIList<OfferReason>.self)
@@ -46,14 +49,14 @@ extension HomeService: Service {
         return WebResponse(APIList(page.reasons(for: number)))
       },
       Route(
-        .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "firstPicks",
         summary: "Lists titles for a new profile to rate. Three thumbs up personalise its home page.",
         query: [Profile.field], answers: [(200, "A varied set of popular titles.")] + Profile.refusals,
         result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in try await self.firstPicks(request) },
       Route(
-        .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "similarTitles",
         summary: "Lists titles that viewers of this title also watched, or that are similar to it.",
         query: [Profile.field],
@@ -71,9 +74,11 @@ extension HomeService: Service {
     let cursors = Cursors(of: "home")
     let offset = try cursors.offset(request.query)
     let limit = try request.query.optional("limit")?.integer(in: 1...Self.maxRows) ?? Self.maxRows
-    let (page, isPartial) = try await page(for: request)
+    let isDegraded = RequestContext.current?.shouldDegrade == true
+    let (page, isPartial) = try await page(for: request, isDegraded: isDegraded)
     let all = page.stretches.indices.filter { !page.stretches[$0].places.isEmpty }
-    let shown = all.dropFirst(offset).prefix(Int(limit))
+    let wanted = all.dropFirst(offset).prefix(Int(limit))
+    let shown = isDegraded ? wanted.prefix(Self.degradedRows) : wanted
     var writer = ByteWriter(reserving: 2048 * shown.count)
     writer.append(#"{"rows":["# as StaticString)
     for index in shown {
@@ -82,7 +87,7 @@ extension HomeService: Service {
     }
     writer.uint8(UInt8(ascii: "]"))
     let next = cursors.cursor(at: shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
-    var rest = HomePage(nextCursor: next, isPartial: isPartial ? true : nil)
+    var rest = HomePage(nextCursor: next, isPartial: isPartial || shown.count < wanted.count ? true : nil)
     rest.billboard = page.billboard.map { ChosenBillboard(videoID: shelf.slots[$0.title].id, label: $0.label) }
     writer.close(with: APIFields.members { rest.listAfterRows(&$0) })
     return WebResponse(200, json: writer.take())

@@ -96,8 +96,9 @@ public final class HomeService: PlayCounter, ShowcaseSource {
 
   // MARK: A request
 
+  /// - Parameter isDegraded: whether to use only what this node already knows of the profile.
   /// - Returns: also whether something of it is older than it should be, or missing.
-  func page(for request: WebRequest) async throws -> (page: Page, isPartial: Bool) {
+  func page(for request: WebRequest, isDegraded: Bool = false) async throws -> (page: Page, isPartial: Bool) {
     try await awaitShelf()
     let (profile, viewer) = (try request.profile, try shelf.viewer(of: request))
     var visitor = visitors.get(profile.id) ?? Visitor(viewer: viewer)
@@ -106,7 +107,11 @@ public final class HomeService: PlayCounter, ShowcaseSource {
       (visitor.viewer, visitor.language, visitor.made) = (viewer, profile.language, nil)
     }
     let isKnown = visitor.known.map { $0.epoch == profile.epoch && world.clock.now < $0.until } ?? false
-    if !isKnown { await read(profile, into: &visitor) }
+    if !isKnown, isDegraded {
+      visitor.known = nil
+    } else if !isKnown {
+      await read(profile, into: &visitor)
+    }
     let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
     if isKnown, hasRows(visitor), visitor.experiments == seeds {
       if visitor.termsEpoch != shelf.termsEpoch { keep(&visitor, as: profile.id) }

@@ -39,7 +39,7 @@ extension ListService: Service {
   private var listRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/my-list", access: .profile, lookup: .withAccount, importance: .browsing, operation: "myList",
+        .get, "/api/v1/my-list", access: .profile, lookup: .withAccount, priority: .browsing, operation: "myList",
         summary: "Lists the titles on a profile's My List that are currently available to it.",
         query: [Profile.field, Cursors.field],
         answers: [(200, "The titles, newest first, without duplicates.")] + Profile.refusals,
@@ -77,7 +77,7 @@ extension ListService: Service {
   private var ratingRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/ratings", access: .profile, lookup: .withAccount, importance: .browsing, operation: "ratings",
+        .get, "/api/v1/ratings", access: .profile, lookup: .withAccount, priority: .browsing, operation: "ratings",
         summary: "Lists the titles that a profile has rated and that are currently available to it.",
         query: [Profile.field, Cursors.field],
         answers: [(200, "The titles, sorted by video_id.")] + Profile.refusals,

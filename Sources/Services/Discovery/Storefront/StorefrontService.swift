@@ -93,7 +93,7 @@ public final class StorefrontService: Service {
   private var crawlerRoutes: [Route] {
     [
       Route(
-        .get, "/robots.txt", access: .open, importance: .browsing, operation: "robots",
+        .get, "/robots.txt", access: .open, priority: .browsing, operation: "robots",
         summary: "Tells crawlers which pages to read.",
         answers: [(200, "The rules."), (404, "The storefront is off.")],
         result: .binary
@@ -102,7 +102,7 @@ public final class StorefrontService: Service {
         return Self.response(Sitemap.robots(of: self.site(request)), type: "text/plain")
       },
       Route(
-        .get, "/sitemap.xml", access: .open, importance: .browsing, operation: "sitemap",
+        .get, "/sitemap.xml", access: .open, priority: .browsing, operation: "sitemap",
         summary: "Lists the public pages of the client's country.",
         query: [RouteField("page", .integer, isRequired: false, "A file of the index, from 1.")],
         answers: [
@@ -134,7 +134,7 @@ public final class StorefrontService: Service {
     let granted = (200, "URLs that expire five minutes after the trailer would end.")
     return [
       Route(
-        .get, "/api/v1/storefront/titles/{video_id}/trailer", access: .open, importance: .browsing,
+        .get, "/api/v1/storefront/titles/{video_id}/trailer", access: .open, priority: .browsing,
         operation: "publicTrailer", summary: "Returns the manifests of a public title's trailer.",
         answers: [granted, (404, "The title is not public here, or has no trailer.")], result: .response(Trailer.self)
       ) { request in
@@ -143,7 +143,7 @@ public final class StorefrontService: Service {
         return WebResponse(try await self.sources.trailers.grant(request, to: visitor.viewers))
       },
       Route(
-        .get, "/api/v1/titles/{video_id}/trailer", access: .profile, lookup: .withAccount, importance: .browsing,
+        .get, "/api/v1/titles/{video_id}/trailer", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "trailer", summary: "Returns the manifests of a title's trailer. It needs no plan or stream slot.",
         query: [Profile.field], answers: [granted] + Profile.refusals, result: .response(Trailer.self)
       ) { request in
@@ -156,7 +156,7 @@ public final class StorefrontService: Service {
   /// HTTP's `Vary` cannot name a client's country, so a shared cache asks for its key.
   private var variantRoute: Route {
     Route(
-      .get, "/api/v1/storefront/variant", access: .open, importance: .playback, operation: "storefrontVariant",
+      .get, "/api/v1/storefront/variant", access: .open, priority: .streaming, operation: "storefrontVariant",
       summary: "Tells a shared cache which clients get the same public pages.",
       answers: [(204, "The header Page-Variant is the same for such clients.")], result: .binary
     ) { request in

@@ -49,7 +49,7 @@ final class OfflineViewings {
 
   var route: Route {
     Route(
-      .put, "/api/v1/playback/offline-viewing", access: .profile, lookup: .remembered, importance: .browsing,
+      .put, "/api/v1/playback/offline-viewing", access: .profile, lookup: .remembered, priority: .browsing,
       operation: "offlineViewing", summary: "Records the time played of a download, for the reports. Retries are safe.",
       body: .request(OfflineViewing.self),
       answers: [(204, "The viewing will be counted once."), (429, "The account is sending too many reports.")]

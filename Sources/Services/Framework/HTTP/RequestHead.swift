@@ -52,6 +52,8 @@ public struct RequestHead: Sendable {
   /// A bit for each length that a name has, modulo 64: most fields that are asked for are not there.
   var nameLengths: UInt64 = 0
 
+  public var byteCount: Int { bytes.count }
+
   /// The value of a field, by its name in any case: the first one's where there are several.
   /// Fields of which a second would be dangerous (Host, Content-Length, Authorization, ...) stand at most once.
   public func value(of name: String) -> String? { place(of: name).map(text) }

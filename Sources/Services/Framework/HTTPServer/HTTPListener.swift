@@ -51,6 +51,8 @@ public final class HTTPListener {
     maxTurnedAway(maxConnections: maxConnections) + maxGivingWay(maxConnections: maxConnections)
   }
 
+  var use: ConnectionUse { ConnectionUse(busy: places.servedCount, limit: maxConnections) }
+
   public var openConnections: Int { connections.count }
 
   /// Listens at one more endpoint; where, with its true port, is returned.

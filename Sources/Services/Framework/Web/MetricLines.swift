@@ -105,6 +105,21 @@ public struct MetricLines {
 }
 
 extension MetricLines {
+  public mutating func queues(_ world: World) {
+    let meter = world.scheduler.meter
+    family("shed_requests_total", "counter", "HTTP requests, password checks and replica reads refused under overload.")
+    for priority in Priority.allCases {
+      sample("shed_requests_total", labels: ["priority": priority.name], "\(meter.shedCount(priority))")
+    }
+    family("queue_delay_seconds", "gauge", "The longest recent wait for the event loop or for a password check.")
+    for queue in QueueMeter.Queue.allCases {
+      for priority in queue == .passwords ? [.starting] : Priority.allCases {
+        let seconds = meter.longestWait(in: queue, priority, now: world.clock.now) / .seconds(1)
+        sample("queue_delay_seconds", labels: ["queue": "\(queue)", "priority": priority.name], "\(seconds)")
+      }
+    }
+  }
+
   public mutating func backgroundJobs(_ monitor: JobMonitor) {
     let jobs = monitor.all
     let lastSuccess = "background_job_last_success_timestamp_seconds"

@@ -102,7 +102,7 @@ public final class Route {
   let whenSignedOut: Problem?
   public let listener: RouteListener
   public let maxBodyBytes: UInt64
-  public let importance: Importance
+  public let priority: Priority
   /// What OpenAPI calls it; unique.
   public let operation: String
   public let summary: String
@@ -137,7 +137,7 @@ public final class Route {
   public init(
     _ method: HTTPMethod, _ pattern: String, access: RouteAccess, lookup: ProfileLookup = .alone,
     whenSignedOut: Problem? = nil, listener: RouteListener = .api,
-    maxBodyBytes: UInt64 = UInt64(WebRequest.maxJSONBytes), importance: Importance = .account, operation: String,
+    maxBodyBytes: UInt64 = UInt64(WebRequest.maxJSONBytes), priority: Priority = .starting, operation: String,
     summary: String,
     body: RouteBody = .none, query: [RouteField] = [], answers: [(status: Int, meaning: String)],
     result: RouteBody = .none,
@@ -151,7 +151,7 @@ public final class Route {
     members = body.members
     self.listener = listener
     self.maxBodyBytes = maxBodyBytes
-    self.importance = listener == .admin ? .operating : importance
+    self.priority = listener == .admin ? .cluster : priority
     self.operation = operation
     self.summary = summary
     self.body = body
@@ -183,7 +183,7 @@ public final class Route {
 
   /// Whether it writes or deletes, apart from what a player sends while it plays.
   var changesUserData: Bool {
-    method == .delete || (method != .get && importance != .playback && lookup != .remembered)
+    method == .delete || (method != .get && priority != .streaming && lookup != .remembered && !startsStream)
   }
 
   /// Marks a route that begins a stream, or begins or renews a download.
@@ -194,6 +194,14 @@ public final class Route {
   }
 
   private(set) var refusesLimitedTokens = false
+
+  /// Marks the route that begins a stream, which checks the session itself as it takes the slot.
+  public func startingStream() -> Route {
+    startsStream = true
+    return self
+  }
+
+  private var startsStream = false
 
   /// Whether it answers with a file.
   var isBinary: Bool { if case .binary = result { true } else { false } }

@@ -28,7 +28,7 @@ struct BrowserRoutes {
       cookieRoute("sessions", "browserSignIn", like: "/api/v1/sessions", .request(SignInRequest.self)) { request in
         try await registration.signIn(SignInRequest(request: request.json), request.ids, from: request.place)
       },
-      cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", .freeForm, importance: .playback) {
+      cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", .freeForm, priority: .streaming) {
         try await sessions.refresh(Self.cookie.value(in: $0), isRotated: false)
       },
       Route(
@@ -62,11 +62,11 @@ struct BrowserRoutes {
   }
 
   private func cookieRoute(
-    _ name: String, _ operation: String, like other: String, _ body: RouteBody, importance: Importance = .account,
+    _ name: String, _ operation: String, like other: String, _ body: RouteBody, priority: Priority = .starting,
     _ enter: @escaping (WebRequest) async throws -> SignedIn
   ) -> Route {
     Route(
-      .post, "\(Self.path)/\(name)", access: .open, importance: importance, operation: operation,
+      .post, "\(Self.path)/\(name)", access: .open, priority: priority, operation: operation,
       summary: "Like POST \(other), but for Marquee's own web pages: the refresh token is kept in a cookie.",
       body: body,
       answers: [

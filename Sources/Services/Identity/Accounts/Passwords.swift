@@ -3,6 +3,7 @@
 import Access
 import AccountRecords
 import Base
+import Sessions
 import Web
 import World
 
@@ -10,10 +11,16 @@ import World
 public struct Passwords {
   private let store: AccountStore
   private let checker: PasswordChecker
+  private let clock: any Clock
 
   public init(store: AccountStore, world: World, configuration: PasswordChecker.Configuration = .init()) {
     self.store = store
+    clock = world.clock
     checker = PasswordChecker(world: world, configuration: configuration)
+  }
+
+  private var isAbandoned: () -> Bool {
+    { [context = RequestContext.current, clock] in context?.isAbandoned(now: clock.now) ?? false }
   }
 
   func hashed(_ password: String, from place: String) async throws -> String {
@@ -25,7 +32,7 @@ public struct Passwords {
 
   private func hash(_ password: [UInt8], salt: [UInt8]?, from place: String) async throws -> StoredPassword {
     let result: Result<StoredPassword, LoginRefusal> = await suspend { resume in
-      checker.hash(password, salt: salt, from: place, completion: resume)
+      checker.hash(password, salt: salt, from: place, isAbandoned: isAbandoned, completion: resume)
     }
     return try result.get()
   }
@@ -36,7 +43,7 @@ public struct Passwords {
     let result: Result<Bool, LoginRefusal> = await suspend { resume in
       checker.check(
         typed.bytes, or: typed.alternatives, of: Hex.encode(name), from: place, against: stored?.inSalt ?? stored,
-        completion: resume)
+        isAbandoned: isAbandoned, completion: resume)
     }
     return try result.get()
   }

@@ -64,7 +64,7 @@ struct SessionRoutes {
         return WebResponse(try await registration.signIn(form, request.ids, from: request.place), status: 201)
       },
       Route(
-        .post, "/api/v1/sessions/refresh", access: .open, importance: .playback, operation: "refreshSession",
+        .post, "/api/v1/sessions/refresh", access: .open, priority: .streaming, operation: "refreshSession",
         summary:
           "Exchanges a refresh token for new tokens. A used token can be retried for one minute, in case the response"
           + " was lost. Any other reuse signs the device out, because the token may have been stolen.",

@@ -17,7 +17,7 @@ struct SlotRoutes {
         result: .response(APIList<PlayingStream>.self)
       ) { request in WebResponse(APIList(try await streams.playing(request.account.userID))) },
       Route(
-        .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
+        .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, priority: .streaming,
         operation: "renewStream",
         summary:
           "Renews a stream's slot and media URLs, like a heartbeat. stream_id is the manifest's playback_session_id.",

@@ -60,7 +60,7 @@ struct EncodeInbox {
     let noStore = (503, "Too few nodes are up.")
     return [
       Route(
-        .get, "/api/v1/encode-inbox", access: .content, importance: .browsing, operation: "encodeInbox",
+        .get, "/api/v1/encode-inbox", access: .content, priority: .browsing, operation: "encodeInbox",
         summary: "Lists the last 30 days' jobs that are held, have failed or need review, newest first.",
         query: [RouteField("before", .string, format: "uuid", isRequired: false, "The last response's next_before.")],
         answers: [(200, "The jobs."), (400, "before is not a job_id."), noStore], result: .response(InboxPage.self)

@@ -69,7 +69,7 @@ final class InterimReports {
 
   var route: Route {
     Route(
-      .get, "/api/v1/encodes/{job_id:uuid}/interim-report", access: .content, importance: .browsing,
+      .get, "/api/v1/encodes/{job_id:uuid}/interim-report", access: .content, priority: .browsing,
       operation: "interimReport", summary: "Returns the shots and QC findings that a running job has so far.",
       answers: [
         (200, "The report."), (400, "job_id is not a UUID."), (404, "No such job."),

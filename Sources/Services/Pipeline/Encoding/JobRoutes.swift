@@ -93,7 +93,7 @@ struct JobRoutes {
         return response
       },
       Route(
-        .get, "/api/v1/encodes", access: .content, importance: .browsing, operation: "encodes",
+        .get, "/api/v1/encodes", access: .content, priority: .browsing, operation: "encodes",
         summary: "Lists encode jobs in any state, newest first.",
         query: [
           RouteField("before", .string, format: "uuid", isRequired: false, "The last job_id of the previous page.")

@@ -22,7 +22,7 @@ extension FleetService {
     return [
       // hls.js never asks again after a 429, and this kind of route has no rate limit.
       Route(
-        .get, Pathway.steeringPath, access: .open, importance: .playback, operation: "steering",
+        .get, Pathway.steeringPath, access: .open, priority: .streaming, operation: "steering",
         summary:
           "Returns a content steering manifest for HLS and DASH. It orders the edges that the query parameter edges"
           + " lists, drops those that are down or draining, and ends with the origin.",
@@ -38,7 +38,7 @@ extension FleetService {
           ]))
       },
       Route(
-        .post, EdgePath.checkIn("{name}"), access: .open, importance: .playback, operation: "edgeCheckIn",
+        .post, EdgePath.checkIn("{name}"), access: .open, priority: .streaming, operation: "edgeCheckIn",
         summary: "Takes an edge's report. It needs a bearer token that is signed with the edge's key.",
         body: .request(EdgeReport.self), answers: [(200, "Its instructions, sealed with its key.")] + refusals,
         result: .binary
@@ -52,13 +52,13 @@ extension FleetService {
         return Self.bytes(instructions.sealed(with: key, nonce: self.host.world.entropy.bytes(SealingKey.nonceBytes)))
       },
       Route(
-        .post, EdgePath.streamChecks("{name}"), access: .open, importance: .playback, operation: "edgeStreamCheck",
+        .post, EdgePath.streamChecks("{name}"), access: .open, priority: .streaming, operation: "edgeStreamCheck",
         summary: "Tells an edge whether to serve a stream. It needs a bearer token that is signed with the edge's key.",
         body: .request(EdgeStreamCheck.self), answers: [(200, "The answer, sealed with its key.")] + refusals,
         result: .binary
       ) { try await self.checkStream($0) },
       Route(
-        .get, EdgePath.list("{list}", of: "{name}"), access: .open, importance: .playback, operation: "edgeList",
+        .get, EdgePath.list("{list}", of: "{name}"), access: .open, priority: .streaming, operation: "edgeList",
         summary: "Returns an edge's list plan or allowed. It needs a bearer token that is signed with the edge's key.",
         answers: [(200, "The list."), (404, "There is no such list now.")] + refusals, result: .binary
       ) { try await self.list($0) },

@@ -20,7 +20,7 @@ struct EditorsEncodes {
   var routes: [Route] {
     [
       Route(
-        .get, "/api/v1/videos", access: .content, importance: .browsing, operation: "videos",
+        .get, "/api/v1/videos", access: .content, priority: .browsing, operation: "videos",
         summary: "Lists published titles, 100 per page.",
         query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
         answers: [(200, "The titles, each with its manifests."), (503, "Too few nodes are up.")],

@@ -67,7 +67,7 @@ final class Heartbeats {
 
   private var positionRoute: Route {
     Route(
-      .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
+      .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, priority: .streaming,
       operation: "playbackPosition",
       summary:
         "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
@@ -93,7 +93,7 @@ final class Heartbeats {
   private var heartbeatRoute: Route {
     Route(
       .put, "/api/v1/playback/heartbeat", access: .profile, lookup: .remembered, whenSignedOut: .signedOut,
-      importance: .playback, operation: "playbackHeartbeat",
+      priority: .streaming, operation: "playbackHeartbeat",
       summary: "Renews a stream, and saves its position and events. A player must call it every 20 seconds.",
       body: .request(Heartbeat.self),
       answers: [

@@ -25,7 +25,7 @@ struct PreviewRoute {
 
   var route: Route {
     Route(
-      .get, "/api/v1/titles/{video_id}/preview", access: .profile, lookup: .withAccount, importance: .browsing,
+      .get, "/api/v1/titles/{video_id}/preview", access: .profile, lookup: .withAccount, priority: .browsing,
       operation: "titlePreview",
       summary: "Returns the thumbnails of a title, or of the first episode that the profile may play.",
       query: [Profile.field], answers: [(200, "The URL of the thumbnail index.")] + Profile.refusals,

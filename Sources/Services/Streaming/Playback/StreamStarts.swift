@@ -27,7 +27,7 @@ struct StreamStarts {
 
   var route: Route {
     Route(
-      .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
+      .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, priority: .starting,
       operation: "playbackManifest",
       summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
       body: .request(StreamRequest.self),
@@ -46,7 +46,7 @@ struct StreamStarts {
       let manifest = try await self.manifest(
         stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive)
       return WebResponse(manifest)
-    }.grantingTitle(needsQuorum: outageStarts == nil)
+    }.grantingTitle(needsQuorum: outageStarts == nil).startingStream()
   }
 
   /// - Parameter sessionID: the playback's, of version 1.

@@ -142,7 +142,7 @@ struct ViewingHistory {
   var routes: [Route] {
     [
       Route(
-        .get, "/api/v1/history", access: .profile, lookup: .withAccount, importance: .browsing, operation: "history",
+        .get, "/api/v1/history", access: .profile, lookup: .withAccount, priority: .browsing, operation: "history",
         summary: "Lists what a profile has watched in the last two years.", query: [Profile.field, Cursors.field],
         answers: [(200, "The viewings, newest first.")] + Profile.refusals,
         result: .response(APIPage<ListedViewing>.self)

@@ -6,11 +6,13 @@ import {genre, t} from "../frame/texts.js"
 import {billboard, listButton} from "./billboard.js"
 
 export async function home() {
-  const {rows, billboard: chosen} = await askFor("GET", "/home")
+  const {rows, billboard: chosen, next_cursor} = await askFor("GET", "/home")
   const heading = h("h1.unseen", t("Home"))
   if (!rows.length) return [heading, state("film", t("The lights aren’t on yet"), h("p", t("There’s nothing here for this profile so far. Come back soon.")),
     h("a.button", {href: "/profiles"}, t("Switch profile")))]
-  return [heading, await feature(rows, chosen), h(".rows", rows.map(shelf))]
+  // An overloaded node sends only the first rows.
+  const rest = next_cursor && h("p.state", h("a.button", {href: "/"}, t("Show everything")))
+  return [heading, await feature(rows, chosen), h(".rows", rows.map(shelf)), rest]
 }
 
 /** The editors' choice, or else the first title that can be played and is not begun. */

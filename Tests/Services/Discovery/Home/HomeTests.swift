@@ -234,6 +234,17 @@ private final class Sources: StatementRunner {
     #expect(try company.ask(.get, "home").json?["is_partial"] == nil)
   }
 
+  @Test func anOverloadedNodeSendsAShortPageWithoutReadingTheHistory() throws {
+    try watch("f1", percent: 50)
+    company.loop.world.scheduler.enqueue(Workload(.browsing, .request)) {}
+    company.loop.clock.advance(.milliseconds(600))
+    let page = try #require(try company.ask(.get, "home").json)
+    #expect(page["is_partial"] == true && page["next_cursor"]?.string != nil)
+    #expect(page["rows"]?[2] != nil && page["rows"]?[3] == nil && made("partial") == 1)
+    company.pass(seconds: 1)
+    #expect(try rows()["continue_watching"] == ["f1"])
+  }
+
   @Test func regularsArePreparedForANewRecommender() throws {
     try watch("f200", percent: 100)
     for _ in 0..<2 { _ = try rows() }

@@ -76,7 +76,7 @@ struct OAuthRoutes {
           return WebResponse(DeviceAuthorization(code, origin: request.arrival.origin))
         }),
       Route(
-        .post, "/api/v1/oauth/token", access: .open, importance: .playback, operation: "oauthToken",
+        .post, "/api/v1/oauth/token", access: .open, priority: .streaming, operation: "oauthToken",
         summary: "Exchanges an approved device code, or a refresh token, for tokens.", body: .form(of: TokenForm.self),
         answers: [
           (200, "The device is signed in."), (400, "The code is not approved yet, or the request is refused."),
