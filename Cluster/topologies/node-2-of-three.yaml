@@ -62,6 +62,10 @@ credentials_file: ""
 # role's name, as Cassandra does. For test rigs only.
 allow_weak_passwords: false
 
+# Tables, as keyspace.table, whose reads by CQL clients go to the audit log. Each read then costs a
+# write. Should be the same on every node.
+audit_read_tables: []
+
 # CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and
 # REVOKE. Must be the same on every node.
 authorizer: AllowAllAuthorizer
@@ -182,6 +186,8 @@ logging:
   level: info
   # The format of each line: text (key=value pairs) or json (one object).
   format: text
+  # Writes one JSON line for each HTTP request to access-log/access.jsonl in the data directory.
+  access_log: false
 
 # The budget that the nodes of host_addresses share. It applies to the keys of other sections that are
 # auto.
@@ -250,6 +256,8 @@ limits:
   outage_grace_s: 14400
   # Whether new streams may begin during that time, from the last known plan and rights.
   outage_starts: false
+  # Viewing history and resume positions are removed after this many days. 0 keeps them for two years.
+  viewing_history_days: 0
   # The largest source file.
   upload_mib: 2097152
   # The total size of one uploader's source files that are waiting on this node.
