@@ -63,6 +63,8 @@ class Service:
         self.cluster = cluster
         self.endpoints = endpoints
         self.people = storefront.fill(cluster, ACCOUNTS)
+        # A new model would change the cost of a page between the peak and the overload.
+        self.operate("work", "pause", "train_recommender")
         source = cluster.directory / "film.mp4"
         picture = ["-f", "lavfi", "-i", "testsrc2=s=320x180:r=12:d=8,noise=alls=40:allf=t", "-preset", "ultrafast"]
         subprocess.run([TOOLS / "ffmpeg", "-v", "error", *picture, source], check=True)

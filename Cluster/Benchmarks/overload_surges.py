@@ -12,7 +12,7 @@ from overload_plot import plot
 
 FACTORS = (2, 5)
 NORMAL_LOAD = 0.4
-CONCURRENCIES = {"sign-ins": (3, 6), "pages": (12, 48)}
+CONCURRENCIES = {"sign-ins": (3, 6), "pages": (48, 192)}
 # A normal request takes at most this long, or three times the p99 before the overload.
 NORMAL_SECONDS = 0.25
 
@@ -69,6 +69,10 @@ def measure(kind: str, directory: Path, options: Namespace) -> list[Bar]:
         load = service.pages() if kind == "pages" else service.sign_ins()
         streams = service.streams()
         generator = Generator(load, *streams.values())
+        # Until every node has cached every profile. Cold pages would make the peak too low.
+        load.concurrency = CONCURRENCIES[kind][0]
+        while kind == "pages" and len(load.results) < 12 * len(service.people):
+            generator.run(1)
         peak = find_peak(generator, load, CONCURRENCIES[kind], options.seconds / 4)
         print(f"{kind}: the peak is {peak:,.1f}/s", flush=True)
 

@@ -7,6 +7,7 @@ from cassandra import Unauthorized
 from cassandra.auth import PlainTextAuthProvider
 from cassandra.query import BatchStatement
 from cluster import Cluster, address, request, wait_until
+from counts import Client
 from harness import running_cluster
 from maintenance import admin_options
 from nodetool import Nodetool
@@ -18,6 +19,14 @@ SCAN = "SELECT count(*) FROM t.a"
 
 def login(role):
     return session(auth_provider=PlainTextAuthProvider(role, PASSWORD))
+
+
+def create_audit_table(owner, copies):
+    owner.execute(KEYSPACE.replace(" t ", " marquee ") % copies)
+    owner.execute(
+        "CREATE TABLE marquee.audit (day int, id timeuuid, who text, operation text, about text, what text,"
+        " status int, PRIMARY KEY (day, id)) WITH CLUSTERING ORDER BY (id DESC)"
+    )
 
 
 def check_audit(cluster, owner, app):
@@ -61,11 +70,7 @@ def test_a_roles_service_level_load_and_audit_trail(directory):
     )
     with running_cluster(directory, 1, configuration) as cluster:
         with login("cassandra") as owner:
-            owner.execute(KEYSPACE.replace(" t ", " marquee ") % 1)
-            owner.execute(
-                "CREATE TABLE marquee.audit (day int, id timeuuid, who text, operation text, about text, what text,"
-                " status int, PRIMARY KEY (day, id)) WITH CLUSTERING ORDER BY (id DESC)"
-            )
+            create_audit_table(owner, copies=1)
             owner.execute(KEYSPACE % 1)
             owner.execute("CREATE TABLE t.a (k int PRIMARY KEY)")
             owner.execute("CREATE TABLE t.private (k text PRIMARY KEY)")
@@ -85,3 +90,26 @@ def test_a_roles_service_level_load_and_audit_trail(directory):
         cluster.start(1)
         with login("cassandra") as owner:
             assert list(owner.execute("LIST EFFECTIVE SERVICE LEVEL OF app"))[-1] == ("shares", "reports", "250")
+
+
+def test_audited_reads_that_find_no_room_are_counted(directory):
+    reads = 1600
+    with running_cluster(directory, 2, "audit_read_tables: [t.private, t.typo]\n") as cluster, session() as owner:
+        create_audit_table(owner, copies=2)
+        owner.execute(KEYSPACE % 2)
+        owner.execute("CREATE TABLE t.private (k text PRIMARY KEY)")
+        findings = cluster.run("doctor", *admin_options(cluster)).stdout
+        assert "t.typo" in findings and "t.private" not in findings
+        client = Client(address(1), "ONE")
+        statement = client.prepare("SELECT * FROM t.private WHERE k = ?")
+        cluster.marquee("cluster", "pause", 2, "--directory", cluster.directory)
+        client.run(statement, [[b"a"]] * reads)
+        cluster.marquee("cluster", "resume", 2, "--directory", cluster.directory)
+
+        def counts():
+            rows = list(owner.execute("SELECT operation, about FROM marquee.audit"))
+            missed = sum(int(row.about.split()[0]) for row in rows if row.operation == "cql_gap")
+            return sum(row.operation == "cql_read" for row in rows), missed
+
+        wait_until(lambda: sum(counts()) == reads, 60, "every read is listed or counted")
+        assert counts()[1] > 0

@@ -180,6 +180,10 @@ public struct LoopCounters: Sendable {
     let isLeft = isDirty || !deferred.isEmpty || executor.hasJobs || !dirty.isEmpty || isStopped
     setBusy(isLeft || isWatched && didWork)
     armTimer()
+    if let scheduler, scheduler.shouldYield {
+      scheduler.shouldYield = false
+      sched_yield()
+    }
     isTimeStale = true
   }
 

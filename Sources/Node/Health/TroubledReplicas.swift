@@ -33,8 +33,9 @@ final class TroubledReplicas {
   }
 
   private func trouble(of hostID: UUID) -> String? {
-    if !node.metadata.isAlive(hostID) { return "down" }
-    if node.peers.longestWait(for: hostID) >= Self.slowAfter { return "slow" }
+    let isSlow = node.peers.longestWait(for: hostID) >= Self.slowAfter
+    if !node.metadata.isAlive(hostID) { return isSlow ? "down, after being slow" : "down" }
+    if isSlow { return "slow" }
     if node.peers.hasLostConnection(to: hostID) { return "unreachable" }
     return node.coordinator.avoided.contains(hostID) ? "unwell" : nil
   }

@@ -45,12 +45,13 @@ public final class NodeServices {
     self.host = host
     let (made, authorization) = try modules.make(host)
     let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, tables: modules.tables, services: made)
-    let services =
-      made + [keeper, FigureService(node: node, host: host), FailureService(node: node, accessLog: accessLog)]
+    let auditors = made.compactMap { $0 as? AuditService }.map { StatementAuditor(audit: $0, node: node) }
+    node.engine.auditObserver = auditors.first?.note
+    let services: [any Service] =
+      made + (auditors as [any Service]) + [
+        keeper, FigureService(node: node, host: host), FailureService(node: node, accessLog: accessLog),
+      ]
     self.services = services
-    for case let audit as AuditService in made {
-      node.engine.auditObserver = StatementAuditor(audit: audit, spawner: node.world.spawner, log: node.log).note
-    }
     let configuration = node.configuration
     let proxy = configuration.proxy
     let readiness = Readiness(node: node, services: services)

@@ -7,7 +7,8 @@ import World
 
 /// Loop-bound.
 public final class IndexSearch {
-  private static let keysPerStep = 4_000
+  private static let keysPerStep = 500
+  private static let maxKeysOfShortSearch = 4_000
   private static let bytesPerStep = 1 << 20
   /// A range of terms is unselective if it has this many entries, and this share of the index's size on disk.
   private static let manyEntries = 12_000
@@ -25,7 +26,7 @@ public final class IndexSearch {
   private var matches = IndexMatches()
   /// Positions after it cannot be in the answer.
   private var cutoff: [UInt8]?
-  private var heldBytes = 0
+  public private(set) var heldBytes = 0
 
   public init(_ lookup: IndexLookup, in store: Store) {
     self.lookup = lookup
@@ -60,6 +61,8 @@ public final class IndexSearch {
   public func resume(on workers: any Workers, step: @escaping () -> Void) throws(WorkersRefused) {
     if try shortlist?.resume(on: workers, completion: step) != true { store.timers.schedule(after: .zero, step) }
   }
+
+  public var isLong: Bool { scorer != nil || scannedKeys >= Self.maxKeysOfShortSearch }
 
   private var isFull: Bool { matches.entries.count >= lookup.limit || heldBytes >= ReadResponse.portionBytes }
 

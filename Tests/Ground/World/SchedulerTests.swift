@@ -65,12 +65,26 @@ import Testing
     let scan = Workload(.outside, .scan)
     saturate(scan)
     _ = scheduler.mayRun(Workload(.starting))
-    loop.pass(.milliseconds(7))
+    loop.pass(.milliseconds(3))
     #expect(seconds[scan] == nil)
     let starts = loop.timers.every(.milliseconds(1)) { [scheduler] in _ = scheduler.mayRun(Workload(.starting)) }
     run(seconds: 3)
     starts.stop()
     #expect(seconds[scan, default: 0] > 1.85)
+  }
+
+  @Test func clientsTakeShortTurnsBesideViewers() {
+    func tasksInOneTurn() -> Int {
+      seconds = [:]
+      _ = loop.timers.runNext()
+      return Int((seconds[.outside, default: 0] / 50e-6).rounded())
+    }
+    saturate(.outside, microseconds: 50)
+    #expect(tasksInOneTurn() == 20 && !scheduler.shouldYield)
+    _ = scheduler.mayRun(Workload(.streaming))
+    #expect(tasksInOneTurn() == 5 && scheduler.shouldYield)
+    run(seconds: 1)
+    #expect(tasksInOneTurn() == 20)
   }
 
   @Test func eachQueueIsLimitedInBytes() {

@@ -5,7 +5,7 @@
 import Base
 
 struct ScanPause {
-  private static let lengthNanoseconds: Int64 = 8_000_000
+  private static let lengthNanoseconds: Int64 = 4_000_000
   private static let maxSavedNanoseconds: Int64 = 100_000_000
   private static let earnedOneIn: Int64 = 3
 

@@ -10,8 +10,12 @@ public final class Scheduler {
   /// What any task is taken to hold.
   static let taskBytes = 2048
   public static let maxHandshakesPerTurn = 4
-  /// Most of a request's work comes after its task, with the replicas' answers.
   private static let maxRequestsPerTurn = 32
+  /// Most of a request's work comes after its task, with the replicas' answers. So the task counts this many times.
+  private static let requestCostFactor = 4.0
+  /// A contended workload's time slice is this many times shorter.
+  private static let contendedSliceDivisor: Int64 = 4
+  private static let contentionNanoseconds: Int64 = 1_000_000_000
   /// A longer task was probably interrupted by the operating system.
   private static let maxChargeNanoseconds: Int64 = 20_000_000
   /// How far a queue may lag in virtual time. A client keeps its share while it waits for replicas.
@@ -22,6 +26,8 @@ public final class Scheduler {
   /// With 0 all work queues, and a turn runs one task.
   public var sliceNanoseconds: Int64 = 1_000_000
   public let meter = QueueMeter()
+  /// Set if only contended work waits. The loop then yields its core, which another node may share.
+  public var shouldYield = false
 
   private let clock: any Clock
   private let timers: any Timers
@@ -32,6 +38,7 @@ public final class Scheduler {
   /// Set while queued tasks run.
   private var sliceEnd: Instant?
   private var scanPause = ScanPause()
+  private var contendedUntil = Instant(nanoseconds: .min)
   private var wakeUp: (due: Instant, token: TimerToken)?
 
   public init(clock: any Clock, timers: any Timers) {
@@ -42,17 +49,38 @@ public final class Scheduler {
   /// Whether work may start within this call. If not, `enqueue` it. What a task starts is charged to that task.
   public func mayRun(_ workload: Workload) -> Bool {
     if workload.priority == .cluster { return true }
-    if workload.priority == .starting { scanPause.extend(now: clock.now) }
-    if let sliceEnd { return clock.exactNow < sliceEnd && !isPaused(workload, now: clock.now) }
-    return active.isEmpty && clock.exactNow.nanoseconds - clock.now.nanoseconds < sliceNanoseconds
+    let now = clock.now
+    if workload.priority <= .starting || workload.kind == .request { noteContention(now: now) }
+    if workload.priority == .starting { scanPause.extend(now: now) }
+    if let sliceEnd { return clock.exactNow < sliceEnd && !isPaused(workload, now: now) }
+    return active.isEmpty && clock.exactNow.nanoseconds - now.nanoseconds < slice(of: workload, now: now)
+  }
+
+  /// Whether a CQL client has lately shared the loop with viewers or another service level. It then takes short steps,
+  /// which cost it some throughput.
+  public func isContended(_ workload: Workload, now: Instant) -> Bool {
+    workload.priority == .outside && now < contendedUntil
+  }
+
+  private func noteContention(now: Instant) {
+    contendedUntil.nanoseconds = now.nanoseconds + Self.contentionNanoseconds
+  }
+
+  private func slice(of workload: Workload, now: Instant) -> Int64 {
+    isContended(workload, now: now) ? sliceNanoseconds / Self.contendedSliceDivisor : sliceNanoseconds
   }
 
   /// Runs `body` later, once. A caller without a limit of its own asks `hasRoom` first.
   /// - Parameter bytes: the size of the input that it holds.
   public func enqueue(_ workload: Workload, bytes: Int = 0, _ body: @escaping () -> Void) {
     let queue = queue(of: workload)
-    if queue.isEmpty { active.append(queue) }
     let now = clock.now
+    if queue.isEmpty { active.append(queue) }
+    if workload.priority == .outside,
+      active.contains(where: { $0.workload.priority == .outside && $0.workload.serviceLevel != workload.serviceLevel })
+    {
+      noteContention(now: now)
+    }
     queue.append(WorkQueue.Item(queuedAt: now, bytes: Self.taskBytes + bytes, body: body))
     if sliceEnd == nil { wake(at: now) }
   }
@@ -85,16 +113,18 @@ public final class Scheduler {
     var now = clock.exactNow
     var used: Int64 = 0
     var mostUrgent = Priority.background
-    sliceEnd = Instant(nanoseconds: now.nanoseconds + sliceNanoseconds)
     while let queue = next(now: now) {
       let workload = queue.workload
+      let left = slice(of: workload, now: now) - used
+      if used > 0, left <= 0 { break }
       // What more urgent tasks have to send goes out before a scan's step begins.
-      if workload.kind == .scan, mostUrgent < workload.priority { break }
+      if used > 0, workload.kind == .scan, mostUrgent < workload.priority { break }
       mostUrgent = min(mostUrgent, workload.priority)
+      sliceEnd = Instant(nanoseconds: now.nanoseconds + left)
       used += runFirst(of: queue, now: &now)
-      if used >= sliceNanoseconds { break }
     }
     sliceEnd = nil
+    shouldYield = !active.isEmpty && active.allSatisfy { isContended($0.workload, now: now) }
     if !active.isEmpty { wake(at: next(now: now) == nil ? scanPause.end : clock.now) }
   }
 
@@ -117,7 +147,7 @@ public final class Scheduler {
 
   /// - Returns: what the task was charged, in nanoseconds.
   private func runFirst(of queue: WorkQueue, now: inout Instant) -> Int64 {
-    let weight = weight(of: queue.workload)
+    let weight = weight(of: queue.workload) / (queue.workload.kind == .request ? Self.requestCostFactor : 1)
     let began = now
     let item = queue.removeFirst(now: began)
     if queue.isEmpty { active.removeAll { $0 === queue } }

@@ -34,6 +34,7 @@ final class HTTPConnection: StreamHandler {
   private var isMakingPart = false
   /// Its client is told that there are too many.
   private let isTurnedAway: Bool
+  private(set) var isExpendable = false
 
   // Directives wait here while one is carried out: pipelined requests that are answered at once would otherwise
   // recurse as deep as there are requests.
@@ -184,8 +185,11 @@ final class HTTPConnection: StreamHandler {
       return answer(listener.dispatcher.busy("Too many connections are open: try another node.", head: head))
     }
     switch listener.dispatcher.decide(head, connections: listener.use) {
-    case .answer(let response): answer(response)
+    case .answer(let response):
+      isExpendable = response.isShed
+      answer(response)
     case .serve(let admitted):
+      isExpendable = admitted.route.priority >= .browsing
       if let refusal = core.admit(maxBodyBytes: admitted.route.maxBodyBytes) {
         answer(listener.dispatcher.answer(to: refusal, head: head))
         return

@@ -27,6 +27,8 @@ public final class HTTPListener {
   private var connections: [UInt64: HTTPConnection] = [:]
   /// Who made room and has not ended yet.
   private var givingWay: Set<UInt64> = []
+  /// Idle connections whose last request was a page, or was shed. They give way before those of players.
+  private var expendable: Set<UInt64> = []
   private var lastNumber: UInt64 = 0
   private var places: ConnectionPlaces
   private(set) var isDraining = false
@@ -94,7 +96,8 @@ public final class HTTPListener {
   /// Ends a connection that asks nothing, so that a new client finds a place.
   /// - Returns: whether there was one.
   private func makeRoom() -> Bool {
-    while let number = places.givingWay {
+    while let number = expendable.min() ?? places.givingWay {
+      expendable.remove(number)
       guard let connection = connections[number], connection.giveWay() else {
         places.serve(number)
         continue
@@ -111,16 +114,21 @@ public final class HTTPListener {
   /// - Returns: false where its client has so much under way that nobody else would find a place.
   func serves(_ connection: HTTPConnection, from host: String) -> Bool {
     counters.requests += 1
+    if connection.isExpendable { expendable.remove(connection.number) }
     places.serve(connection.number)
     return !places.isGreedy(connection.number) || dispatcher.isProxy(host)
   }
 
   /// A connection asks nothing.
-  func waits(_ connection: HTTPConnection) { places.wait(connection.number) }
+  func waits(_ connection: HTTPConnection) {
+    places.wait(connection.number)
+    if connection.isExpendable, !givingWay.contains(connection.number) { expendable.insert(connection.number) }
+  }
 
   func ended(_ connection: HTTPConnection) {
     connections[connection.number] = nil
     givingWay.remove(connection.number)
+    expendable.remove(connection.number)
     places.leave(connection.number)
     if isStopping, connections.isEmpty { stopped() }
   }

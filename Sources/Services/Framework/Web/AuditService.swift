@@ -45,25 +45,31 @@ public final class AuditService {
   }
 
   /// Notes an action that did not come by HTTP.
-  /// - Parameter status: the HTTP status that is closest to its outcome.
+  /// - Parameters:
+  ///   - status: the HTTP status that is closest to its outcome.
+  ///   - isRoutine: it goes to the node's log only if it cannot be stored.
   public func note(
-    actor: String, address: String, operation: String, target: String, statement: String? = nil, status: Int
+    actor: String, address: String, operation: String, target: String, statement: String? = nil, status: Int,
+    isRoutine: Bool = false
   ) async {
     var details = [JSON.Member("address", .string(address))]
     if let statement { details.append(JSON.Member("statement", .string(statement))) }
     let what = JSON.object(details).text
     await add(
       AuditEntry(status: Int64(status), who: actor, operation: operation, about: target, what: what),
-      logging: [("address", address), ("statement", statement ?? "")])
+      logging: [("address", address), ("statement", statement ?? "")], isRoutine: isRoutine)
   }
 
-  private func add(_ entry: AuditEntry, logging facts: [(String, String)] = []) async {
+  private func add(_ entry: AuditEntry, logging facts: [(String, String)] = [], isRoutine: Bool = false) async {
     var logger = logger
     logger.context += facts
     func cut(_ text: String) -> String { String(decoding: text.utf8.prefix(Self.maxFieldBytes), as: UTF8.self) }
-    logger.info(
-      "staff action",
-      ["operation": entry.operation, "about": cut(entry.about), "by": cut(entry.who), "status": "\(entry.status)"])
+    func log() {
+      logger.info(
+        "staff action",
+        ["operation": entry.operation, "about": cut(entry.about), "by": cut(entry.who), "status": "\(entry.status)"])
+    }
+    if !isRoutine { log() }
     let id = world.timeUUIDs.next()
     let insert = SimpleStatement(
       "INSERT INTO marquee.audit (day, id, who, operation, about, what, status) VALUES (?, ?, ?, ?, ?, ?, ?)",
@@ -74,6 +80,7 @@ public final class AuditService {
     // With a context of its own, so that the entry is stored even if the client has left or its deadline has passed.
     let write = RequestContext(id: "").starting { world.spawner.begin { try await self.session.write(insert) } }
     do { try await write.result().get() } catch {
+      if isRoutine { log() }
       if (error as? QueryFailure)?.saysSchemaIsMissing == true { return }
       logger.warning("an audit entry could not be stored", ["operation": entry.operation, "why": "\(error)"])
     }

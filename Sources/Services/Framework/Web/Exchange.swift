@@ -155,6 +155,7 @@ public struct WebResponse {
   public var parts: [WebBodyPart]
   /// Set if it is a problem document.
   var problem: ProblemSummary?
+  public var isShed: Bool { problem?.name == "busy" }
 
   public init(head: ResponseHead, parts: [WebBodyPart] = []) {
     self.head = head

@@ -64,8 +64,7 @@ final class JobStore {
     reader = JobReader(clock: clock)
     // A running attempt needs no row, and one that has not begun within seconds is assigned again.
     assignmentTrimmer = QueueTrimmer(
-      table: "marquee.encode_assignments", partition: "worker = ?", order: .expendable, session: self.session,
-      trimsOwnStore: true)
+      table: "marquee.encode_assignments", partition: "worker = ?", order: .expendable, session: self.session)
     jobTrimmer = QueueTrimmer(
       table: "marquee.open_encode_jobs", partition: "shard = ?", order: .timeUUID("job_id"), session: self.session)
   }

@@ -45,7 +45,7 @@ extension IndexedReads {
         ReadCommand(
           table: lookup.table, incarnation: lookup.incarnation, scope: .partition(row.key),
           ranges: [ClusteringRange(row: row.clustering ?? [])], wantsStatics: command.wantsStatics,
-          nowInSeconds: command.nowInSeconds)
+          nowInSeconds: command.nowInSeconds, workload: command.workload)
       }
       read(commands[...]) { result in
         guard case .success(let responses) = result else { return answer(result.map { _ in .empty }) }

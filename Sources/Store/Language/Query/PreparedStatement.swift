@@ -99,7 +99,7 @@ public final class PreparedStatement: Sendable {
     !Self.modifications(of: statement.body).allSatisfy(\.condition.isNone)
   }
 
-  var writeKind: WriteKind? { WriteTimeout.kind(of: Self.modifications(of: statement.body)) }
+  var writes: [BoundModification] { Self.modifications(of: statement.body) }
 
   var isUse: Bool {
     if case .use = statement.body { true } else { false }

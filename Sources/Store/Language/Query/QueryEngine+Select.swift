@@ -20,12 +20,11 @@ extension QueryEngine {
       preconditionFailure("a SELECT without columns: \(statement.text)")
     }
     let context = try context(options, values, writes: false)
-    var plan: SelectPlan
+    let plan: SelectPlan
     do throws(CQLFailure) { plan = try select.plan(context) } catch { throw QueryFailure(error) }
     // System tables are exempt, so that a driver can connect however short its role's timeout is.
-    if let timeout = options.origin?.session.timeout, plan.timeout == nil, !statement.readsSystemTable {
-      plan.timeout = timeout
-    }
+    let hasRoleTimeout = options.origin?.hasTimeout == true && !statement.readsSystemTable
+    let timeout = plan.timeout ?? (hasRoleTimeout ? options.receiver?.session?.timeout : nil)
     if let pageSize = options.pageSize, !select.mergeOrder.isEmpty, pageSize < plan.limit ?? .max {
       throw .invalid(
         "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the"
@@ -36,12 +35,12 @@ extension QueryEngine {
       try PagingState(bytes, for: select.table, seal)
     }
     let began = clock.now
-    let deadline = plan.timeout.map { min(began + $0, options.deadline ?? .never) } ?? options.deadline
+    let deadline = timeout.map { min(began + $0, options.deadline ?? .never) } ?? options.deadline
     let request = SelectRequest(
       select: select, layout: layout, columns: columns, plan: plan, context: context,
       pageSize: options.pageSize.map { min($0, configuration.maxPageRows) }, state: state, seal: seal,
-      engine: self, receiver: options.receiver, consistency: options.consistency, deadline: deadline)
-    request.workload = options.receiver?.workload ?? Workload(options.priority)
+      engine: self, receiver: options.receiver, consistency: options.consistency, timeout: timeout, deadline: deadline)
+    request.workload = options.origin?.workload ?? Workload(options.priority)
     if case .tokens = plan.scope, !statement.readsSystemTable { request.workload.kind = .scan }
     var read = try source(for: request, isSystem: statement.readsSystemTable, options)
     if statement.hasAttachments {
@@ -85,10 +84,8 @@ extension QueryEngine {
     let data = data
     let trace = options.trace
     let request = { (command: ReadCommand, consistency: Consistency) in
-      var request = ReadRequest(
+      ReadRequest(
         keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
-      if !consistency.isSerial { request.command.workload = select.workload }
-      return request
     }
     if consistency.isSerial {
       guard let serial else { throw .server("Serial reads are not available on this node") }

@@ -180,7 +180,7 @@ extension QueryEngine {
         batch(kind, members, options, completion: completion)
       }
     }
-    options.origin?.runs(meter.batches.text)
+    if let origin = options.origin { options.receiver?.session?.name(origin, meter.batches.text) }
     var completion = timed(meter.batches, options, completion)
     do throws(QueryFailure) {
       guard members.count <= configuration.maxBatchStatements else {
@@ -199,7 +199,7 @@ extension QueryEngine {
         audited = audited ?? statement.audited
       }
       completion = auditing(audited, options, completion)
-      completion = WriteTimeout.limiting(WriteTimeout.kind(of: bound.map(\.0)), options, completion)
+      completion = WriteTimeout.limiting(bound.map(\.0), in: metadata, options, completion)
       let isCounter: Bool
       do throws(CQLFailure) { isCounter = try kind.updatesCounters(bound.map(\.0)) } catch { throw QueryFailure(error) }
       if isCounter { return try counterUpdater.run(bound, options, completion) }

@@ -276,18 +276,18 @@ public final class QueryEngine {
   }
 
   private func run(_ statement: PreparedStatement, _ options: QueryOptions, _ completion: @escaping QueryCompletion) {
-    options.origin?.runs(statement.text)
-    if statement.audited == nil, options.origin?.session.timeout == nil {
+    if let origin = options.origin { options.receiver?.session?.name(origin, statement.text) }
+    if statement.audited == nil, options.origin?.hasTimeout != true {
       return dispatch(statement, options, completion)
     }
     let audited = auditing(statement.audited, options, completion)
-    dispatch(statement, options, WriteTimeout.limiting(statement.writeKind, options, audited))
+    dispatch(statement, options, WriteTimeout.limiting(statement.writes, in: metadata, options, audited))
   }
 
   func auditing(
     _ statement: AuditedStatement?, _ options: QueryOptions, _ completion: @escaping QueryCompletion
   ) -> QueryCompletion {
-    guard let statement, let auditObserver, let session = options.origin?.session else { return completion }
+    guard let statement, let auditObserver, let session = options.receiver?.session else { return completion }
     let client = ClientIdentity(role: session.principal.name, address: session.peer.host)
     return { result in
       switch result {

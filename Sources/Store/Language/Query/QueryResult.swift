@@ -94,7 +94,7 @@ public struct QueryOptions {
   public var deadline: Instant?
   /// What its trace is found by, besides its own id.
   public var requestID: String?
-  /// For a statement of this node itself. A client's has the workload of its `receiver`.
+  /// For a statement of this node itself. A client's has the workload of its `origin`.
   public var priority = Workload.unspecified.priority
   /// Nil unless a CQL client sent the request.
   public var origin: RequestOrigin?
@@ -108,13 +108,14 @@ extension QueryOptions {
     principal: Principal, consistency: Consistency = .one, serialConsistency: Consistency = .serial,
     values: Values = .positional([]), pageSize: Int? = nil, pagingState: [UInt8]? = nil,
     defaultTimestampMicroseconds: Int64? = nil, keyspace: String? = nil, nowInSeconds: Int64? = nil,
-    isTraced: Bool = false, client: String? = nil, receiver: (any ResultReceiver)? = nil
+    isTraced: Bool = false, client: String? = nil, receiver: (any ResultReceiver)? = nil,
+    origin: RequestOrigin? = nil
   ) {
     self.init(
       principal: principal, consistency: consistency, serialConsistency: serialConsistency, values: values,
       pageSize: pageSize, pagingState: pagingState, defaultTimestampMicroseconds: defaultTimestampMicroseconds,
       keyspace: keyspace, nowInSeconds: nowInSeconds, isTraced: isTraced, client: client, receiver: receiver,
-      deadline: nil, requestID: nil, trace: nil
+      deadline: nil, requestID: nil, origin: origin, trace: nil
     )
   }
 }

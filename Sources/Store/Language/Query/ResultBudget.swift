@@ -15,7 +15,7 @@ public protocol ResultReceiver: AnyObject {
   var isGone: Bool { get }
   /// Bytes of results that are made and not fetched.
   var unsentBytes: Int { get }
-  var workload: Workload { get }
+  var session: ClientSession? { get }
 }
 
 /// Loop-bound.

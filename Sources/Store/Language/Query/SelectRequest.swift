@@ -7,6 +7,7 @@ import Data
 import Metadata
 import Ring
 import Sessions
+import World
 
 /// What an execution needs from outside. It is large, and several hold it: one object costs less than its copies.
 final class SelectRequest {
@@ -21,6 +22,8 @@ final class SelectRequest {
   let engine: QueryEngine
   let receiver: (any ResultReceiver)?
   let consistency: Consistency
+  /// From USING TIMEOUT or the service level.
+  private let ownTimeout: Duration?
   /// From USING TIMEOUT or the caller. It never moves, and the statement fails once it has passed.
   let fixedDeadline: Instant?
   /// The deadline of the next read from the replicas; nil leaves it to the coordinator's timeout.
@@ -32,7 +35,7 @@ final class SelectRequest {
   init(
     select: BoundSelect, layout: RowLayout, columns: ResultColumns, plan: SelectPlan, context: EvaluationContext,
     pageSize: Int?, state: PagingState?, seal: PagingSeal, engine: QueryEngine, receiver: (any ResultReceiver)?,
-    consistency: Consistency, deadline: Instant?
+    consistency: Consistency, timeout: Duration?, deadline: Instant?
   ) {
     self.select = select
     self.layout = layout
@@ -45,11 +48,21 @@ final class SelectRequest {
     self.engine = engine
     self.receiver = receiver
     self.consistency = consistency
+    ownTimeout = timeout
     fixedDeadline = deadline
     readDeadline = deadline
   }
 
-  var timeout: Duration { plan.timeout ?? engine.configuration.readTimeout }
+  /// Whether it reads few rows at a time, so that others wait less. Between datacenters, round trips are too slow.
+  var takesShortSteps: Bool {
+    guard workload.kind == .scan, !consistency.isSerial,
+      engine.scheduler?.isContended(workload, now: engine.clock.now) == true
+    else { return false }
+    return [.one, .localOne, .localQuorum].contains(consistency)
+      || engine.metadata.replicaMap(keyspace: select.table.keyspace)?.datacenters.count == 1
+  }
+
+  var timeout: Duration { ownTimeout ?? engine.configuration.readTimeout }
 
   /// Says that all replicas answered with data, so that drivers do not retry.
   var timeoutFailure: QueryFailure {
@@ -81,9 +94,12 @@ final class SelectRequest {
 
   private var tableName: String { "\(select.table.keyspace).\(select.table.name)" }
 
-  private var requiredReplicas: Int {
-    guard let map = engine.metadata.replicaMap(keyspace: select.table.keyspace) else { return 1 }
-    let snapshot = engine.metadata.snapshot
+  private var requiredReplicas: Int { engine.metadata.requiredReplicas(consistency, keyspace: select.table.keyspace) }
+}
+
+extension Metadata {
+  func requiredReplicas(_ consistency: Consistency, keyspace: String) -> Int {
+    guard let map = replicaMap(keyspace: keyspace) else { return 1 }
     let datacenter = snapshot.member(snapshot.localHostID)?.datacenter
     return map.requirement(consistency, local: map.datacenters.firstIndex { $0 == datacenter } ?? -1).total
   }

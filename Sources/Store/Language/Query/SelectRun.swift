@@ -22,6 +22,7 @@ final class SelectRun {
 
   /// Rows one read may bring: what a node holds of a scan at a time.
   static let maxRowsARead = 5_000
+  private static let maxRowsAContendedRead = 200
   /// The least that is read first where rows are filtered or folded; then twice as many each time.
   private static let minRowsAFilteredRead = 500
   /// After a short read, the next read asks for this many times the rows.
@@ -222,12 +223,15 @@ final class SelectRun {
     let isFiltered = !plan.filter.isEmpty || hasHiddenRows
     let isPlain = !isFiltered && !request.select.isAggregate
     let readsWholePartitions = isFiltered || (isGrouped && !request.select.isDistinct)
-    askedRows = max(rowLimit(isPlain: isPlain), minRows)
+    askedRows = rowLimit(isPlain: isPlain)
+    if askedRows > Self.maxRowsAContendedRead, request.takesShortSteps { askedRows = Self.maxRowsAContendedRead }
+    askedRows = max(askedRows, minRows)
     return ReadCommand(
       table: table.id, incarnation: table.incarnation, scope: scope, ranges: ranges, isReversed: plan.isReversed,
       wantsStatics: request.select.wantsStatics, rowLimit: askedRows,
       rowLimitPerPartition: readsWholePartitions ? .max : max(perPartitionLimit, minRowsPerPartition),
-      columns: request.select.readColumns, nowInSeconds: request.context.nowInSeconds)
+      columns: request.select.readColumns, nowInSeconds: request.context.nowInSeconds,
+      workload: request.consistency.isSerial ? nil : request.workload)
   }
 
   private func rowLimit(isPlain: Bool) -> Int {
@@ -497,6 +501,8 @@ final class SelectRun {
 
   /// Whether the next read may begin now. If not, the run goes on in its turn, or anew when there is room.
   private func takesTurn() -> Bool {
+    // Its request has just had a turn.
+    if answerCount == 0, request.workload.kind == .point { return true }
     guard let scheduler = request.engine.scheduler, !hasTurn else {
       hasTurn = false
       return true

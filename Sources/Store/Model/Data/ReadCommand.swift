@@ -99,7 +99,7 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
   public init(
     table: UUID, incarnation: UInt32, scope: Scope, ranges: [ClusteringRange] = [.all], isReversed: Bool = false,
     wantsStatics: Bool = true, rowLimit: Int = .max, rowLimitPerPartition: Int = .max, columns: [UInt16]? = nil,
-    nowInSeconds: Int64
+    nowInSeconds: Int64, workload: Workload? = nil
   ) {
     self.table = table
     self.incarnation = incarnation
@@ -111,6 +111,7 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
     self.rowLimitPerPartition = rowLimitPerPartition
     self.columns = columns
     self.nowInSeconds = nowInSeconds
+    self.workload = workload
   }
 
   /// What is left of it behind the end of an answer that has more.

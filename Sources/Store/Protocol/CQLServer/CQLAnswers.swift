@@ -94,8 +94,7 @@ extension QueryOptions {
       pageSize: parameters.pageSize, pagingState: parameters.pagingState,
       defaultTimestampMicroseconds: parameters.defaultTimestampMicroseconds,
       keyspace: parameters.keyspace ?? keyspace, nowInSeconds: parameters.nowInSeconds.map(Int64.init),
-      isTraced: isTraced, client: client, receiver: receiver)
-    self.origin = origin
+      isTraced: isTraced, client: client, receiver: receiver, origin: origin)
   }
 }
 

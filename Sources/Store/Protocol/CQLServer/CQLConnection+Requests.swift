@@ -41,6 +41,7 @@ extension CQLConnection {
     return true
   }
 
+  @inline(__always)
   private func options(_ parameters: QueryParameters, _ origin: RequestOrigin?, _ isTraced: Bool) -> QueryOptions {
     QueryOptions(
       parameters, principal: core.principal, keyspace: core.keyspace, isTraced: isTraced,
@@ -95,7 +96,7 @@ extension CQLConnection {
   ) -> (Result<QueryResult, QueryFailure>) -> Void {
     { [self] result in
       listener.counters.ended()
-      origin?.end()
+      if let origin { session?.end(origin) }
       switch result {
       case .success(let result): answer(stream, result, skipsMetadata: skipsMetadata, metadataID: metadataID)
       case .failure(.request(.unavailable)) where listener.isUnsure():

@@ -13,13 +13,14 @@ import World
 
 final class CQLConnection: StreamHandler {
   let listener: CQLListener
+  private let scheduler: Scheduler
   /// In the order of acceptance, which is the order of everything done to all connections.
   let number: UInt64
   private(set) var stream: (any ByteStream)?
   /// The stream once nothing more is said on it, while its client still has to fetch what was.
   private var finishing: (any ByteStream)?
   var core: CQLCore
-  /// Nil until the client may send statements, and after the connection has closed.
+  /// Nil until the client may send statements.
   private(set) var session: ClientSession?
   /// Ends a stranger whose time is over.
   private var startupTimer: TimerToken?
@@ -37,6 +38,7 @@ final class CQLConnection: StreamHandler {
   /// - Parameter refusal: what the client is told if no place is found for it.
   init(_ listener: CQLListener, refusal: ErrorMessage? = nil) {
     self.listener = listener
+    scheduler = listener.world.scheduler
     number = listener.counters.connectionsAccepted
     lastHeard = listener.world.clock.now
     core = CQLCore(
@@ -95,7 +97,6 @@ final class CQLConnection: StreamHandler {
     core.end()
     cancelStartupTimer()
     session?.close()
-    session = nil
     listener.traffic.closed(self)
     listener.ended(self)
     listener.resultBudget.hasRoom()
@@ -143,9 +144,10 @@ final class CQLConnection: StreamHandler {
       hasTurn = false
       return true
     }
-    if listener.world.scheduler.mayRun(workload) { return true }
+    let workload = session?.workload ?? .outside
+    if scheduler.mayRun(workload) { return true }
     isPostponed = true
-    listener.world.scheduler.enqueue(workload) { [self] in
+    scheduler.enqueue(workload) { [self] in
       isPostponed = false
       hasTurn = true
       goOn()
@@ -320,5 +322,4 @@ final class CQLConnection: StreamHandler {
 
 extension CQLConnection: ResultReceiver {
   var isGone: Bool { stream == nil }
-  var workload: Workload { session?.workload ?? .outside }
 }

@@ -10,7 +10,6 @@ import World
 
 /// Loop-bound.
 public final class IndexCalls: LookupTransport {
-  /// Lookups that take more than one step, at once.
   private static let maxLongSearches = 64
 
   private struct Search {
@@ -44,7 +43,7 @@ public final class IndexCalls: LookupTransport {
     _ lookup: IndexLookup, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, _ step: @escaping () -> Void
   ) {
     let workload = lookup.workload ?? .unspecified
-    if calls.readQueue.world.scheduler.mayRun(workload) { return step() }
+    if calls.readQueue.scheduler.mayRun(workload) { return step() }
     calls.readQueue.enqueue(workload, bytes: lookup.byteCount, answer: answer, read: step)
   }
 
@@ -77,19 +76,20 @@ public final class IndexCalls: LookupTransport {
         return try replica.retry(after: attempt) { [self] in step(search, lookup, asker, answer, attempt: $0) }
       }
       if let outcome { return answer(.success(outcome)) }
-      guard longSearches < Self.maxLongSearches, calls.readQueue.world.clock.now < search.deadline else {
+      let slots = search.steps.isLong ? 1 : 0
+      guard longSearches + slots <= Self.maxLongSearches, calls.readQueue.clock.now < search.deadline else {
         throw .overloaded
       }
       do throws(WorkersRefused) {
         let workload = lookup.workload ?? .unspecified
         try search.steps.resume(on: workers.at(workload.priority)) { [self] in
-          calls.readQueue.world.scheduler.enqueue(workload) { [self] in
-            longSearches -= 1
+          calls.readQueue.scheduler.enqueue(workload, bytes: search.steps.heldBytes) { [self] in
+            longSearches -= slots
             step(search, lookup, asker, answer)
           }
         }
       } catch { throw .overloaded }
-      longSearches += 1
+      longSearches += slots
     } catch { answer(.failure(calls.refused(error, asker))) }
   }
 }

@@ -7,23 +7,24 @@ import World
 
 /// Loop-bound.
 struct ReadQueue {
-  let world: World
+  let scheduler: Scheduler
+  let clock: any Clock
   /// After this, the coordinator has given up.
   let timeout: Duration
 
   /// For a read that arrives now.
-  var deadline: Instant { world.clock.now + timeout }
+  var deadline: Instant { clock.now + timeout }
 
   func enqueue<Answer>(
     _ workload: Workload, bytes: Int, answer: @escaping (Result<Answer, PeerFailure>) -> Void,
     read: @escaping () -> Void
   ) {
     func shed() {
-      world.scheduler.meter.noteShed(workload.priority)
+      scheduler.meter.noteShed(workload.priority)
       answer(.failure(.overloaded))
     }
-    guard world.scheduler.hasRoom(for: workload) else { return shed() }
+    guard scheduler.hasRoom(for: workload) else { return shed() }
     let deadline = deadline
-    world.scheduler.enqueue(workload, bytes: bytes) { world.clock.now < deadline ? read() : shed() }
+    scheduler.enqueue(workload, bytes: bytes) { clock.now < deadline ? read() : shed() }
   }
 }

@@ -52,7 +52,7 @@ public final class ReplicaCalls {
     bequeath = Call(.bequeath, peers)
     storeBatch = Call(.storeBatch, peers)
     removeBatch = Call(.removeBatch, peers)
-    readQueue = ReadQueue(world: peers.world, timeout: readTimeout)
+    readQueue = ReadQueue(scheduler: peers.world.scheduler, clock: peers.world.clock, timeout: readTimeout)
     localHostID = peers.localHostID
     tickEnd = peers.tickEnd
     self.replica = replica
@@ -112,7 +112,7 @@ public final class ReplicaCalls {
     _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion
   ) {
     let workload = lane == .bulk ? Workload(.background, .scan) : (command.workload ?? .unspecified)
-    if readQueue.world.scheduler.mayRun(workload) { return readInTurn(command, asker, lane, answer) }
+    if readQueue.scheduler.mayRun(workload) { return readInTurn(command, asker, lane, answer) }
     readQueue.enqueue(workload, bytes: command.byteCount, answer: answer) {
       self.readInTurn(command, asker, lane, answer)
     }

@@ -153,6 +153,9 @@ private final class HTTPSetup {
             .bytes([UInt8]("> ".utf8)),
           ])
       },
+      Route(.get, "/page", access: .open, priority: .browsing, operation: "page", summary: "", answers: []) { _ in
+        WebResponse(204)
+      },
       Route(.get, "/large", access: .open, operation: "large", summary: "", answers: []) { _ in
         WebResponse(200, contentType: "text/plain", bytes: [UInt8](repeating: 0x78, count: 300_000))
       },
@@ -223,6 +226,15 @@ private func ok(_ text: String, _ more: String = "") -> String {
     setup.send(get("/now"), to: new)
     #expect(new.said() == ok("now"))
     return pipes.indices.filter { pipes[$0].isAborted }
+  }
+
+  @Test func anIdleConnectionForPagesGivesWayFirst() throws {
+    let setup = try HTTPSetup(maxConnections: 3)
+    let pipes = try (0..<3).map { _ in try #require(setup.connect()) }
+    setup.send(get("/now"), to: pipes[0])
+    setup.send(get("/page") + get("/later/a"), to: pipes[1])
+    setup.send(get("/page"), to: pipes[2])
+    #expect(try givingWay(setup, pipes) == [2])
   }
 
   @Test func whoHasBeenIdleLongestGivesWay() throws {

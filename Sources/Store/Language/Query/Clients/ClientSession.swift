@@ -6,20 +6,13 @@ import Data
 import Metadata
 import World
 
-/// One open request of a client.
+/// One open request of a client. It holds no reference, because it is copied with every statement's options.
 public struct RequestOrigin {
-  let session: ClientSession
-  fileprivate let slot: Int
-
-  /// Names the request's statement in `system_views.queries`.
-  func runs(_ text: String) { session.slots[slot].text = text }
-
-  /// Call it once, when the request is answered.
-  public func end() {
-    session.slots[slot].text = nil
-    session.slots[slot].nextFree = session.firstFree
-    session.firstFree = slot
-  }
+  let workload: Workload
+  /// The client's entry in `ClientTotals`.
+  let totalsIndex: Int32
+  fileprivate let slot: Int32
+  let hasTimeout: Bool
 }
 
 /// A statement that has not been answered yet.
@@ -33,7 +26,7 @@ public struct RunningStatement {
 
 /// Loop-bound.
 public final class ClientSession {
-  fileprivate struct Slot {
+  private struct Slot {
     var text: String?
     var began: Instant
     var nextFree: Int?
@@ -49,8 +42,8 @@ public final class ClientSession {
   public private(set) var requestCount: Int64 = 0
   private let meter: RequestMeter
   /// Slots are reused, so that a request allocates nothing. The connection's limit on open requests bounds them.
-  fileprivate var slots: [Slot] = []
-  fileprivate var firstFree: Int?
+  private var slots: [Slot] = []
+  private var firstFree: Int?
 
   public init(_ principal: Principal, at peer: Endpoint, engine: QueryEngine, timers: any Timers) {
     self.principal = principal
@@ -77,11 +70,25 @@ public final class ClientSession {
     requestCount += 1
     guard let slot = firstFree else {
       slots.append(Slot(began: now))
-      return RequestOrigin(session: self, slot: slots.count - 1)
+      return origin(slot: slots.count - 1)
     }
     firstFree = slots[slot].nextFree
     slots[slot].began = now
-    return RequestOrigin(session: self, slot: slot)
+    return origin(slot: slot)
+  }
+
+  private func origin(slot: Int) -> RequestOrigin {
+    RequestOrigin(workload: workload, totalsIndex: Int32(totalsIndex), slot: Int32(slot), hasTimeout: timeout != nil)
+  }
+
+  /// Names the request's statement in `system_views.queries`.
+  func name(_ request: RequestOrigin, _ text: String) { slots[Int(request.slot)].text = text }
+
+  /// Call it once, when the request is answered.
+  public func end(_ request: RequestOrigin) {
+    slots[Int(request.slot)].text = nil
+    slots[Int(request.slot)].nextFree = firstFree
+    firstFree = Int(request.slot)
   }
 
   public func runningStatements(at now: Instant) -> [RunningStatement] {
