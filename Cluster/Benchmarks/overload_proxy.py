@@ -1,6 +1,7 @@
 """Starved nodes behind the supplied nginx, which reaches them by TLS. The generator reaches nginx by plain HTTP."""
 
 import os
+import re
 import signal
 import threading
 import time
@@ -80,8 +81,8 @@ def measure(directory: Path, options: Namespace) -> list[Bar]:
     log = (proxies.folder / "marquee.log").read_text()
     print(f"requests that a node turned away with 421: {log.count('421 : '):,}")
     bars = [
-        # nginx then logs the upstream's name in place of a node.
-        Bar("requests with no live upstreams", log.count('node="marquee'), 0),
+        # nginx then logs the upstream's name in place of a node. For pages, that is how it applies max_conns.
+        Bar("requests with no live upstreams", len(re.findall(r'node="[^"]*marquee(?!_pages)', log)), 0),
         Bar("responses with 502", sum(one.outcome == "502" for flow in flows.values() for one in flow.results), 0),
     ]
     for name in ("segments", "heartbeats"):

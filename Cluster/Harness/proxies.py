@@ -40,7 +40,7 @@ class Proxies:
         def servers(match: re.Match[str]) -> str:
             return "".join(re.sub(r"node1(\.example\.org)?", node, match[1]) for node in self.deployment.nodes)
 
-        text = re.sub(r"(.* node1\.example.*\n)(.* node\d\.example.*\n)+", servers, (DEPLOY / name).read_text())
+        text = re.sub(r"(.* node1\.example.*\n)(.* node[23]\.example.*\n)+", servers, (DEPLOY / name).read_text())
         text = re.sub(r" :?443 ", f" {self.address}:{urlsplit(url).port or 443} ", text)
         text = text.replace("tv.example.org", urlsplit(self.site).hostname or "")
         text = text.replace("media.example.org", urlsplit(self.media).hostname or "")

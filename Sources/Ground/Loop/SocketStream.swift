@@ -365,6 +365,13 @@ import World
     if state == .open, queuedBytes > 0 { markDirty() }
   }
 
+  /// Whether the peer has hung up. A paused stream is not told.
+  var hasPeerLeft: Bool {
+    var byte: UInt8 = 0
+    let count = unsafe recv(socket, &byte, 1, Int32(MSG_PEEK))
+    return count == 0 || (count < 0 && errno == ECONNRESET)
+  }
+
   /// One bounded read into the loop's buffer.
   private func receive() {
     let buffer = unsafe loop.receiveBuffer

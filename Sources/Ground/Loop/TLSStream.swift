@@ -38,6 +38,8 @@ import World
   private static let fileReadBytes = 131_072
   /// Fewer than without TLS, because each byte is encrypted on the loop.
   private static let maxFileBytesPerTurn = 1 << 20
+  /// After a longer wait, a handshake is not begun for a client that has left.
+  private static let maxUncheckedWait = Duration.milliseconds(500)
 
   let socket: SocketStream
   var handler: (any StreamHandler)?
@@ -234,8 +236,14 @@ import World
     }
   }
 
-  /// A step costs up to a millisecond, and a thousand clients may connect at once.
-  private func scheduleStep() { loop.scheduler?.enqueue(Workload(handshakePriority, .handshake), step) }
+  /// A step costs up to a millisecond, and a thousand clients may connect at once. Begun handshakes finish first.
+  private func scheduleStep() {
+    let hasBegun = socket.sentBytes > 0
+    let checkFrom = loop.now + Self.maxUncheckedWait
+    loop.scheduler?.enqueue(Workload(hasBegun ? .streaming : handshakePriority, .handshake)) { [self] in
+      if phase == .handshaking, !hasBegun, loop.now >= checkFrom, socket.hasPeerLeft { close() } else { step() }
+    }
+  }
 
   private func step() {
     guard phase == .handshaking else { return }

@@ -58,9 +58,16 @@ final class Admission {
   }
 
   private func hasTime(for priority: Priority) -> Bool {
+    let now = clock.now
+    // A load balancer opens another connection for each page that waits here. Refusing pages frees the ones it has.
+    if priority == .browsing, held[Int(priority.rawValue)] >= 16,
+      let handshakes = scheduler.backlog(of: Workload(.starting, .handshake)),
+      handshakes.age(now: now) >= Self.waits(of: priority).standing
+    {
+      return false
+    }
     let workload = Workload(priority, .request)
     guard let backlog = scheduler.backlog(of: workload) else { return true }
-    let now = clock.now
     if priority == .browsing, backlog.age(now: now) >= Self.degradeAfter { degradedUntil = now + Self.degradeAfter }
     return backlog.admits(within: Self.waits(of: priority), now: now) && scheduler.hasRoom(for: workload)
   }

@@ -100,6 +100,13 @@ private final class BusyNode {
     #expect(try admitted("PUT /beat") == 1000)
   }
 
+  @Test func pagesAreRefusedWhileHandshakesPileUp() throws {
+    node.loop.world.scheduler.enqueue(Workload(.starting, .handshake)) {}
+    node.loop.clock.advance(.milliseconds(250))
+    #expect(try (0..<100).count { _ in try node.send("GET /page") != nil } == 16)
+    #expect(try (0..<100).allSatisfy { _ in try node.send("PUT /beat") != nil })
+  }
+
   @Test func pagesKeepSomeConnections() throws {
     #expect(try (0..<100).count { _ in try node.send("GET /page", busy: 1000) != nil } == 64)
   }
