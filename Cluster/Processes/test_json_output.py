@@ -153,7 +153,7 @@ def operating(user, authority):
     wait_until(lambda: user.run("canary").returncode == 0, 60, "the probes pass")
     for line in (
         *("ring", "doctor", "canary", "upgrade status", "upgrade hold --hours 0", "upgrade finalize", "top", "quality"),
-        "upgrade check",
+        *("upgrade check", "failures"),
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
         *("recommend train", "recommend status", "index list"),
