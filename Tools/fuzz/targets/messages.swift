@@ -85,6 +85,8 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .manageSnapshots: break
   // An integer and a flag.
   case .figures: break
+  // Two IDs and a count, for a service that is not linked here.
+  case .failures: break
   // Bytes for the backup service, which is not linked here.
   case .backupRequest: break
   case .progress: _ = checked(UInt64.self, in: payload)
