@@ -116,7 +116,9 @@ def test_a_dropped_season_appears_weekly_and_resumes_on_a_television(directory):
             sees_each_from_its_time(bed, device)
             begins_two(device)
             has_no_faults(device)
-        api("PUT", f"profiles/{viewer.profile}/pin", {"pin": "1234", "password": PASSWORD}, viewer.token)
+        # On a slow machine the first token has expired by now.
+        token = api("POST", "sessions", {"email": "ada@example.org", "password": PASSWORD})["access_token"]
+        api("PUT", f"profiles/{viewer.profile}/pin", {"pin": "1234", "password": PASSWORD}, token)
         with trusting_browser(bed) as tv:
             resumes_both(tv)
             has_no_faults(tv)
