@@ -43,9 +43,10 @@ func fuzz(_ bytes: [UInt8]) {
 private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   switch verb {
   case .hello: if let hello = checked(Hello.self, in: payload) { greet(hello) }
-  case .failure: _ = checked(PeerFailure.self, in: payload)
+  case .failure: if let failure = checked(PeerFailure.self, in: payload) { precondition(!failure.description.isEmpty) }
   case .write, .handOver: if let mutation = checked(Mutation.self, in: payload) { readEntries(of: mutation.partition) }
-  case .read, .readDigest, .fetch, .fetchDigest: _ = checked(ReadCommand.self, in: payload)
+  case .read, .readDigest, .fetch, .fetchDigest:
+    if let command = checked(ReadCommand.self, in: payload) { precondition(command.byteCount >= command.ranges.count) }
   case .gossip: _ = checked(NodeStates.self, in: payload)
   case .vitals: _ = checked(Vitals.self, in: payload)
   case .pushSchema: readSchema(payload)
