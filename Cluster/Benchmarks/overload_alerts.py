@@ -6,6 +6,7 @@ healthy cluster with a rolling restart fires none. Each part has its own three n
 import argparse
 import json
 import random
+import re
 import subprocess
 import sys
 import tempfile
@@ -20,7 +21,7 @@ from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 import firewall
 import fleet
@@ -58,7 +59,6 @@ class Traffic:
         self.viewers = viewers.make(cluster, ["GB"] * VIEWERS)
         wait_until(lambda: sign_up(1, EMAIL)[0] in (201, 409), 60, "an account is made")
         self.streams = {viewer.id: fleet.manifest(viewer, "film") for viewer in self.viewers}
-        self.file = fleet.media_urls(self.streams[self.viewers[0].id])[0].rpartition("/")[2]
         self.statuses: list[int] = []
         self.failures: list[Failure] = []
 
@@ -95,7 +95,9 @@ class Traffic:
         beat = {"video_id": "film", "playback_session_id": stream["playback_session_id"], "position_ms": 1000}
         self.send(node, *viewer.words("PUT", "playback/heartbeat", beat))
         # Only node 1 has the file.
-        self.send(1, "GET", f"{urlsplit(stream['manifests']['dash']).path.rpartition('/')[0]}/{self.file}")
+        path = urlsplit(stream["manifests"]["dash"]).path
+        if text := self.send(1, "GET", path):
+            self.send(1, "GET", urljoin(path, re.findall(r"<BaseURL>(.*?)<", text.decode())[0]))
         self.send(node, *viewer.words("GET", "home"))
 
     def sign_in(self, email: str) -> None:
