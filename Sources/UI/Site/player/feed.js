@@ -5,10 +5,14 @@ import {Problem} from "../frame/net.js"
 import {MAX_BUFFER_SECONDS} from "./abr.js"
 
 const BEHIND_SECONDS = 30
+/** Appending or removing a segment may cost its neighbour a frame. */
+const SLACK_SECONDS = 0.1
 
 export class Feed {
   /** Tracks by the numbers of the segments that the buffer has of them. */
   held = new Map()
+  /** What the buffer had of each segment just after it was appended. The index may differ by some frames. */
+  #appended = new Map()
   #turn = new AbortController()
   #initialised
   #dropFrom = Infinity
@@ -69,10 +73,11 @@ export class Feed {
     try {
       if (this.#initialised !== got.track) {
         if (this.#initialised && this.#initialised.type !== got.track.type) this.buffer.changeType?.(got.track.type)
-        await this.#change(() => this.buffer.appendBuffer(got.track.init))
+        await this.#append(got.track.init)
         this.#initialised = got.track
       }
-      await this.#change(() => this.buffer.appendBuffer(got.bytes))
+      await this.#append(got.bytes)
+      this.#appended.set(number, this.#buffered(number))
       this.held.set(number, got.track)
     } catch (error) {
       if (error.name !== "QuotaExceededError" || this.secondsAhead < 4) throw new Problem("decode")
@@ -80,22 +85,58 @@ export class Feed {
     }
   }
 
+  /** A full buffer gives up what was played, and what a seek has left further on. */
+  async #append(bytes) {
+    const append = () => this.#change(() => this.buffer.appendBuffer(bytes))
+    try {
+      await append()
+    } catch (error) {
+      if (error.name !== "QuotaExceededError") throw error
+      await this.#removeBefore(this.numberAt(this.video.currentTime))
+      await this.#removeFrom(this.missing)
+      await append()
+    }
+  }
+
   async #tidy() {
     const all = this.supply.segments(), now = this.video.currentTime, from = this.#dropFrom
     this.#dropFrom = Infinity
-    const first = all.findIndex(one => one.start >= from)
-    if (first >= 0) await this.#remove(first && all[first].start, Infinity, number => number >= first)
+    await this.#removeFrom(all.findIndex(one => one.start >= from))
     const oldest = this.numberAt(now - BEHIND_SECONDS)
-    if (Math.min(...this.held.keys()) < oldest - 4) await this.#remove(0, all[oldest].start - 0.001, number => number < oldest)
+    if (Math.min(...this.held.keys()) < oldest - 4) await this.#removeBefore(oldest)
     // A browser that is short of memory throws out what it likes, and says nothing.
-    const {buffered} = this.buffer, ranges = Array.from(buffered, (_, at) => [buffered.start(at), buffered.end(at)])
     const count = this.held.size
     for (const number of this.held.keys()) {
-      const middle = all[number].start + all[number].seconds / 2
-      if (all[number].seconds > 0.5 && !ranges.some(([start, end]) => start <= middle && middle <= end)) this.held.delete(number)
+      if (all[number].seconds > 0.5 && this.#isEvicted(number)) this.held.delete(number)
     }
     // Should it never keep one, that is not fetched as fast as the link allows.
     if (this.held.size < count) await pause(250)
+  }
+
+  /** The last part of a segment that is buffered without a gap, if any. */
+  #buffered(number) {
+    // The audio track may just have changed to a shorter one.
+    const {start, seconds} = this.supply.segments()[number] ?? {}, {buffered} = this.buffer
+    const clip = (_, at) =>
+      ({start: Math.max(start, buffered.start(at)), end: Math.min(start + seconds, buffered.end(at))})
+    return Array.from(buffered, clip).findLast(part => part.end - part.start > SLACK_SECONDS)
+  }
+
+  /** The played part of a segment is not needed. */
+  #isEvicted(number) {
+    const before = this.#appended.get(number), left = this.#buffered(number)
+    if (!before || !left) return true
+    const neededFrom = Math.max(before.start, this.video.currentTime)
+    return left.start > neededFrom + SLACK_SECONDS || left.end < before.end - SLACK_SECONDS
+  }
+
+  async #removeBefore(first) {
+    if (first > 0) await this.#remove(0, this.supply.segments()[first].start - 0.001, number => number < first)
+  }
+
+  async #removeFrom(first) {
+    const segment = this.supply.segments()[first]
+    if (segment) await this.#remove(first && segment.start, Infinity, number => number >= first)
   }
 
   #remove(start, end, isGone) {

@@ -80,25 +80,32 @@ export class Link {
 }
 
 async function read(url, {range, body, signal, progress}, silence) {
-  const silent = new AbortController(), pieces = []
+  const request = new AbortController(), pieces = []
+  const wanted = range ? range[1] - range[0] + 1 : Infinity
   let timer, count = 0
   const heard = () => {
     clearTimeout(timer)
-    timer = setTimeout(() => silent.abort(), silence)
+    timer = setTimeout(() => request.abort(), silence)
   }
   try {
     heard()
     progress?.(0)
     const answer = await fetch(url, {
       method: body ? "POST" : "GET", body, headers: range && {Range: `bytes=${range.join("-")}`}, cache: "no-store",
-      signal: AbortSignal.any([signal, silent.signal]),
+      signal: AbortSignal.any([signal, request.signal]),
     })
     if (!answer.ok) throw await Problem.of(answer)
     for (let reader = answer.body.getReader(), piece; (piece = (await reader.read()).value);) {
       heard()
       pieces.push(piece)
       count += piece.length
+      if (count > wanted) break
       progress?.(count)
+    }
+    // A cache has a cut copy, or ignores the range and sends the whole file.
+    if (range && count !== wanted) {
+      request.abort()
+      throw new Problem("network")
     }
   } finally {
     clearTimeout(timer)

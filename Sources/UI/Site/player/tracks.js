@@ -69,14 +69,23 @@ async function thriftiest(ladders, drm) {
   return ladders[0]
 }
 
+/** Whether it is a version 1 `sidx` box with a timescale and all the segments that it counts. */
+function isWholeIndex(bytes) {
+  if (bytes.length < 40 || String.fromCharCode(...bytes.slice(4, 9)) !== "sidx\x01") return false
+  const box = new DataView(bytes.buffer), count = box.getUint16(38)
+  return box.getUint32(16) > 0 && count > 0 && bytes.length >= 40 + 12 * count
+}
+
 /** Gives a track its `init`, its `segments` (`{start, seconds, range, bytes}`) and its mean `kbps`. */
 export async function readIndex(track, link, signal) {
   if (track.segments) return
   const bytes = await link.bytes(track.url, {range: [0, track.index[1]], signal})
+  if (!isWholeIndex(bytes.slice(track.index[0]))) throw new Problem("decode")
   const box = new DataView(bytes.buffer, track.index[0]), scale = box.getUint32(16), segments = []
   let [ticks, offset] = [Number(box.getBigUint64(20)), track.index[1] + 1]
   for (let at = 40; at < 40 + 12 * box.getUint16(38); at += 12) {
     const [size, length] = [box.getUint32(at), box.getUint32(at + 4)]
+    if (!size) throw new Problem("decode")
     segments.push({start: ticks / scale, seconds: length / scale, range: [offset, offset + size - 1], bytes: size})
     ticks += length
     offset += size

@@ -1,0 +1,51 @@
+import "./browser.js"
+import assert from "node:assert/strict"
+import {readIndex} from "../../../Sources/UI/Site/player/tracks.js"
+
+const INIT = [1, 2, 3, 4]
+
+/** An initialization segment and a version 1 `sidx` box. Each segment is its bytes and its ticks. */
+function head(segments = [[1000, 4000], [500, 2000]], {timescale = 1000, count = segments.length, type = "sidx"} = {}) {
+  const words = [40 + 12 * segments.length, 0, 1 << 24, 1, timescale, 0, 0, 0, 0, count]
+  words.push(...segments.flatMap(segment => [...segment, 0x9000_0000]))
+  const box = new Uint8Array(4 * words.length)
+  words.forEach((word, at) => new DataView(box.buffer).setUint32(4 * at, word))
+  box.set(new TextEncoder().encode(type), 4)
+  return new Uint8Array([...INIT, ...box])
+}
+
+const trackOf = bytes => ({url: "video.mp4", index: [INIT.length, bytes.length - 1]})
+const serving = bytes => ({bytes: () => Promise.resolve(bytes)})
+
+Deno.test("an index gives each segment's time and byte range, and is fetched once", async () => {
+  const track = trackOf(head())
+  await readIndex(track, serving(head()))
+  await readIndex(track, {bytes: () => assert.fail("fetched again")})
+  assert.deepEqual(track.segments, [
+    {start: 0, seconds: 4, range: [68, 1067], bytes: 1000},
+    {start: 4, seconds: 2, range: [1068, 1567], bytes: 500},
+  ])
+  assert.deepEqual([[...track.init], track.seconds, track.kbps], [INIT, 6, 2])
+})
+
+Deno.test("an index cut at any byte is refused, and can be read again", async () => {
+  const whole = head()
+  const track = trackOf(whole)
+  for (let length = 0; length < whole.length; length++) {
+    await assert.rejects(readIndex(track, serving(whole.slice(0, length))), {kind: "decode"}, `${length} bytes`)
+  }
+  await readIndex(track, serving(whole))
+  assert.equal(track.segments.length, 2)
+})
+
+const DAMAGED = {
+  "no segments": head([]),
+  "no timescale": head(undefined, {timescale: 0}),
+  "too high a count": head(undefined, {count: 3}),
+  "another box's type": head(undefined, {type: "moof"}),
+  "an empty segment": head([[0, 4000]]),
+}
+for (const [damage, bytes] of Object.entries(DAMAGED)) {
+  Deno.test(`an index with ${damage} is refused`, () =>
+    assert.rejects(readIndex(trackOf(bytes), serving(bytes)), {kind: "decode"}))
+}
