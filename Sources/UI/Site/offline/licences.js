@@ -5,6 +5,7 @@ import {Problem} from "../frame/net.js"
 import {deviceName} from "../frame/session.js"
 import {hasClearKey} from "../player/keys.js"
 import {clockSkew} from "../player/playback.js"
+import {refreshPreferences} from "../player/preferences.js"
 import {enqueue, flush, isQueued, unqueue} from "./outbox.js"
 import {erase, insert, update} from "./storage.js"
 
@@ -19,6 +20,20 @@ const REVOKED = ["no-download", "no-plan", "plan", "plan-downloads", "ended", "m
 
 /** @param {string} profileID @param {string} key */
 export const positionName = (profileID, key) => `position ${profileID} ${key}`
+
+/** Safari and an app installed from it may share a session, but each has its own storage. */
+export function holderName() {
+  // compat standalone, navigator.standalone: only in Safari
+  const {standalone} = /** @type {any} */ (navigator)
+  if (standalone === undefined) return deviceName()
+  return `${deviceName()} ${standalone ? "app" : "browser"}`
+}
+
+/**
+ * While a download is added or removed, only the server may have it. No tab must take that for an eviction.
+ * @template T @param {() => Promise<T>} task @returns {Promise<T>}
+ */
+export const withLicenceLock = async task => await (navigator.locks?.request("licences", task) ?? task())
 
 /** @param {any} answer */
 function termsOf(answer) {
@@ -41,11 +56,12 @@ function positionsAfter({key, positions}, profileID, answer) {
 /** Creates or renews a download's record, with fresh URLs. @param {Wanted} wanted @param {string} profile_id */
 export async function acquire({video_id, episode_id, name}, profile_id) {
   const key = episode_id ?? video_id
-  const device = {type: "web", esn: deviceName(), drm_capabilities: ["clearkey"]}
+  const device = {type: "web", esn: holderName(), drm_capabilities: ["clearkey"]}
   await flush()
   const manifest = await ask("POST", "/downloads", {video_id, episode_id, profile_id, device}).catch(problem => {
     throw problem.kind === "drm" ? new Problem("not-downloadable") : problem
   })
+  refreshPreferences(manifest, profile_id)
   const terms = {...termsOf(manifest), manifest}
   unqueue(`release ${terms.id}`)
   try {
@@ -63,6 +79,7 @@ export async function acquire({video_id, episode_id, name}, profile_id) {
 export async function renew({key, id}, profile_id) {
   try {
     const answer = await ask("PUT", `/downloads/${id}`, {profile_id, drm_capabilities: ["clearkey"]})
+    refreshPreferences(answer, profile_id)
     await update(key, download => ({...termsOf(answer), positions: positionsAfter(download, profile_id, answer)}))
   } catch (/** @type {any} */ problem) {
     if (GONE.includes(problem.kind)) await erase(key)
@@ -76,6 +93,12 @@ export function release(id) {
   enqueue(`release ${id}`, {method: "DELETE", path: `/downloads/${id}`})
   flush()
 }
+
+/** Deletes a download and frees its slot. @param {Download} download */
+export const discard = ({key, id}) => withLicenceLock(async () => {
+  await erase(key)
+  release(id)
+})
 
 /** The segments stay, so that a renewal need not fetch them again. @param {string} key */
 const expire = key => update(key, () => ({state: "expired", licence: undefined}))

@@ -22,6 +22,7 @@ import {kept} from "../frame/dom.js"
  */
 
 const STORES = ["downloads", "pieces"]
+const MAX_EVICTED = 100
 const otherTabs = new BroadcastChannel("downloads")
 /** Fires "change". */
 export const changes = new EventTarget()
@@ -33,6 +34,20 @@ let database
 
 /** A browser that has never downloaded anything does not open the database. */
 export const usesDownloads = () => kept.get("uses downloads") === true
+
+/** Otherwise the browser may evict downloads. Call it on a click, because some browsers ask the viewer. */
+export const requestPersistence = () => navigator.storage.persist().catch(() => {})
+
+/** @typedef {{key: string, profile: string}} Evicted */
+
+/** Null if localStorage was cleared since the sign-in. @returns {Evicted[] | null} */
+export const evicted = () => kept.get("evicted")
+
+/** @param {Evicted[]} all */
+export const setEvicted = all => kept.set("evicted", all.slice(-MAX_EVICTED))
+
+/** @param {string} key */
+export const forgetEvicted = key => setEvicted((evicted() ?? []).filter(one => one.key !== key))
 
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
 const resultOf = request => new Promise((resolve, reject) => {
@@ -92,6 +107,7 @@ export const readPiece = async (key, name) => resultOf((await reader("pieces")).
 /** Does nothing if it exists. @param {Download} download */
 export function insert(download) {
   kept.set("uses downloads", true)
+  forgetEvicted(download.key)
   return write(async downloads => {
     if (!await resultOf(downloads.count(download.key))) downloads.put(download, download.key)
   })
@@ -119,6 +135,7 @@ export const erase = key => write((downloads, pieces) => {
 
 export async function eraseAll() {
   kept.remove("outbox")
+  setEvicted([])
   if (!usesDownloads()) return
   await write((...stores) => stores.forEach(store => store.clear()))
   kept.remove("uses downloads")

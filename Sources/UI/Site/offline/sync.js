@@ -3,10 +3,11 @@
 import {ask} from "../frame/api.js"
 import {profileID, renew as renewSession, session} from "../frame/session.js"
 import {cacheApp} from "./app-cache.js"
-import {checkExpiry, release, renew} from "./licences.js"
+import {reclaimEvicted} from "./evictions.js"
+import {checkExpiry, discard, renew} from "./licences.js"
 import {flush, hasQueued} from "./outbox.js"
-import {ownDownloads, resumeInterrupted} from "./queue.js"
-import {announce, erase, readAll, usesDownloads} from "./storage.js"
+import {canDownload, ownDownloads, resumeInterrupted} from "./queue.js"
+import {announce, evicted, readAll, usesDownloads} from "./storage.js"
 
 const RETRY_MILLISECONDS = 15_000
 const REVIEW_MILLISECONDS = 3_600_000
@@ -33,6 +34,8 @@ async function sync() {
   const needsApp = navigator.serviceWorker && (usesDownloads() || navigator.serviceWorker.controller || isInstalled)
   const sending = usesDownloads() ? syncDownloads() : hasQueued() && flush()
   await Promise.allSettled([needsApp && hourly("app", cacheApp), sending])
+  const mayHaveLost = canDownload && session.token && (usesDownloads() || !evicted())
+  if (mayHaveLost) await hourly("evictions", reclaimEvicted).catch(() => {})
   isSyncing = false
 }
 
@@ -66,9 +69,7 @@ async function reviewLicences() {
     if (!isListed || Date.now() - download.renewedAt > RENEW_MILLISECONDS) await renew(download, profile)
   }
   // Nobody could remove the downloads of a deleted profile.
-  for (const {key, id, positions} of all) {
-    if (profiles.some(one => one.profile_id in positions)) continue
-    await erase(key)
-    release(id)
+  for (const download of all) {
+    if (!profiles.some(one => one.profile_id in download.positions)) await discard(download)
   }
 }

@@ -4,7 +4,7 @@ import {apiNode, path} from "../frame/api.js"
 import {Problem} from "../frame/net.js"
 import {clearKeyRequest} from "../player/keys.js"
 import {Link} from "../player/link.js"
-import {usualSound} from "../player/menus.js"
+import {firstSound} from "../player/track-choice.js"
 import {readIndex, readTracks} from "../player/tracks.js"
 import {fileName, pieceName, read, update} from "./storage.js"
 
@@ -59,7 +59,7 @@ async function chooseTracks({manifest, files}, link, signal) {
   const isPhone = Math.min(screen.width, screen.height) < 600
   const fitting = all.rungs.findLast(one => Math.max(one.width, one.height) <= (isPhone ? 1280 : 1920))
   const rungs = [all.rungs.find(isBegun) ?? fitting ?? all.rungs[0]]
-  const sounds = [all.sounds.find(isBegun) ?? usualSound(all.sounds)].filter(Boolean)
+  const sounds = [all.sounds.find(isBegun) ?? firstSound(manifest, all.sounds)].filter(Boolean)
   await Promise.all([...rungs, ...sounds].map(track => readIndex(track, link, signal)))
   return {...all, rungs, sounds}
 }
@@ -84,7 +84,6 @@ function batchesOf({url, segments}) {
 async function fetchBatch({url, bytes, segments}, link, signal) {
   const [first] = segments[0].range
   const body = await link.bytes(url, {range: [first, first + bytes - 1], signal})
-  if (body.length !== bytes) throw new Problem("network")
   return segments.map(({range}) => [pieceName(url, range), body.slice(range[0] - first, range[1] - first + 1)])
 }
 

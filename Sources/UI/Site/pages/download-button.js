@@ -6,8 +6,8 @@ import {go} from "../frame/router.js"
 import {profileID} from "../frame/session.js"
 import {t} from "../frame/texts.js"
 import {isExpired} from "../offline/licences.js"
-import {canDownload, failures, startDownload} from "../offline/queue.js"
-import {changes, read} from "../offline/storage.js"
+import {canDownload, isStarted, startDownload} from "../offline/queue.js"
+import {changes, read, requestPersistence} from "../offline/storage.js"
 
 /** @typedef {import("../offline/storage.js").Download} Download */
 
@@ -19,8 +19,7 @@ function lookOf(download) {
   if (!download || !(profileID() in download.positions)) return {mark: icon("download"), text: t("Download")}
   if (isExpired(download)) return {mark: icon("again"), text: t("Renew")}
   if (download.state === "ready") return {mark: icon("downloaded"), text: t("Downloaded"), isStarted: true}
-  const isStopped = download.state === "paused" || failures.has(download.key)
-  if (isStopped) return {mark: icon("download"), text: t("Resume download")}
+  if (!isStarted(download)) return {mark: icon("download"), text: t("Resume download")}
   const percent = percentOf(download)
   const mark = h("span.download-ring", {"--done": `${percent}%`})
   return {mark, text: t("Downloading, {0}%", percent), isStarted: true}
@@ -36,8 +35,7 @@ export function downloadButton(wanted, signal, episodeName) {
   let look = lookOf(undefined)
   const button = h(episodeName === undefined ? "button.button" : "button.round", {onclick: orSay(async () => {
     if (look.isStarted) return go("/downloads")
-    // Otherwise the browser may evict downloads when space runs low.
-    navigator.storage.persist().catch(() => {})
+    requestPersistence()
     await startDownload(wanted)
   })})
   const draw = () => {

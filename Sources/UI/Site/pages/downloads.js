@@ -7,14 +7,15 @@ import {explain, orSay, state} from "../frame/problems.js"
 import {go} from "../frame/router.js"
 import {profileID, session} from "../frame/session.js"
 import {date, language, length, t} from "../frame/texts.js"
+import {reclaimEvicted} from "../offline/evictions.js"
 import {isExpired} from "../offline/licences.js"
-import {isQueued} from "../offline/outbox.js"
 import {
-  canDownload, failures, ownDownloads, pauseDownload, removeDownload, startDownload, wantedBy,
+  canDownload, failures, fullName, ownDownloads, pauseDownload, removeDownload, startDownload, wantedBy,
 } from "../offline/queue.js"
-import {changes, readAll, readPiece} from "../offline/storage.js"
+import {changes, readPiece} from "../offline/storage.js"
 import {button, forGrownUps, line, part} from "./account.js"
 import {percentOf} from "./download-button.js"
+import {evictedSection} from "./downloads-evicted.js"
 
 /** @typedef {import("../offline/storage.js").Download} Download */
 
@@ -31,10 +32,12 @@ export async function downloads({signal}) {
       h("p", t("Download films and episodes to watch them without a network.")),
       h("a.button.primary", {href: "/browse?available=true"}, t("Find something to watch")))
     : state("download", t("This browser can’t keep downloads."))
+  const warning = h("p.facts", t("Your browser may delete downloads if space runs low or you stay away for a week."))
+  const isPersistent = canDownload && await navigator.storage.persisted().catch(() => false)
   /** @type {Map<string, Row>} */
   const rows = new Map()
   const draw = async () => {
-    const all = (await ownDownloads()).sort((a, b) => fullName(a).localeCompare(fullName(b), language, {numeric: true}))
+    const all = await ownDownloads()
     for (const [key, row] of rows) {
       if (!all.some(one => one.key === key) && rows.delete(key)) leave(row.element)
     }
@@ -45,18 +48,24 @@ export async function downloads({signal}) {
       row.draw(download)
     }
     empty.hidden = all.length > 0
+    warning.hidden = isPersistent || !all.length
     offline.hidden = Boolean(session.token) && navigator.onLine
   }
   changes.addEventListener("change", draw, {signal})
   for (const type of ["online", "offline"]) addEventListener(type, draw, {signal})
   await draw()
-  const page = h(".page.narrow", h("h1", t("Downloads")), offline, list, empty, installOffer && installBanner())
-  if (session.token && !forGrownUps("")) elsewhere().then(found => found && page.append(found), () => {})
+  const page = h(".page.narrow", h("h1", t("Downloads")), offline, list, warning, empty,
+    installOffer && installBanner())
+  const addAbsent = async () => {
+    const {elsewhere} = await reclaimEvicted()
+    const lost = await evictedSection()
+    if (lost) empty.before(lost)
+    const others = !forGrownUps("") && await otherDevices(elsewhere)
+    if (others) page.append(others)
+  }
+  if (session.token) addAbsent().catch(() => {})
   return page
 }
-
-/** @param {Download} download */
-const fullName = ({name, manifest}) => [name, manifest.episode?.episode].filter(Boolean).join(" ")
 
 /** @param {number} bytes */
 function size(bytes) {
@@ -145,12 +154,8 @@ function installBanner() {
   return banner
 }
 
-/** The account's other downloads, which count towards the plan's limit too. */
-async function elsewhere() {
-  /** @type {{download_id: string, video_id: string, device: string}[]} */
-  const all = (await ask("GET", "/downloads")).downloads
-  const here = (await readAll()).map(one => one.id)
-  const others = all.filter(({download_id}) => !here.includes(download_id) && !isQueued(`release ${download_id}`))
+/** These count towards the plan's limit too. @param {import("../offline/evictions.js").Listed[]} others */
+async function otherDevices(others) {
   const lines = await Promise.all(others.map(async ({download_id, video_id, device}) => {
     const {title} = await askFor("GET", path`/titles/${video_id}`, {fields: "title", language}).catch(() => ({}))
     const item = line(said(device), said(title), button(t("Remove"), async () => {

@@ -8,6 +8,7 @@ import {orSay} from "../frame/problems.js"
 import {go, redraw} from "../frame/router.js"
 import {language, length, t} from "../frame/texts.js"
 import {downloadButton} from "./download-button.js"
+import {seasonDownload} from "./download-season.js"
 
 /**
  * @typedef {object} Episode
@@ -39,7 +40,8 @@ export function episodeSection(series, signal) {
   // Back from an episode returns to its season.
   const remember = (/** @type {number} */ season) => history.replaceState({...history.state, season}, "")
   return h("section.part", h("h2", t("Episodes")),
-    bySeason(series, history.state?.season ?? seasonOf(series, series.play_episode_id), item, remember))
+    bySeason(series, history.state?.season ?? seasonOf(series, series.play_episode_id), item, remember,
+      season => seasonDownload(series, season, signal)))
 }
 
 /** @param {string} seriesID @param {string} playingID */
@@ -65,14 +67,20 @@ const seasonOf = (series, id) => series.episodes.find(one => one.episode_id === 
 /**
  * @param {Series} series @param {number | undefined} wanted The season to open.
  * @param {(episode: Episode) => HTMLElement} item @param {(season: number) => void} onChoice
+ * @param {(season: number) => HTMLElement | null} [actionsOf] What to show above the list.
  */
-function bySeason({episodes}, wanted, item, onChoice) {
+function bySeason({episodes}, wanted, item, onChoice, actionsOf) {
   const numbers = [...new Set(episodes.map(one => one.season_number))]
   const seasons = [...numbers.filter(Boolean), ...numbers.filter(season => !season)]
   const first = seasons.find(season => season === wanted) ?? seasons[0]
   const list = h("ol.episodes")
+  const actions = h("div")
   /** @param {number} season */
-  const show = season => fill(list, episodes.filter(one => one.season_number === season).map(item))
+  function show(season) {
+    fill(actions, actionsOf?.(season))
+    actions.hidden = !actions.firstChild
+    return [actions, fill(list, episodes.filter(one => one.season_number === season).map(item))]
+  }
   /** @param {number} season */
   function choose(season) {
     onChoice(season)
