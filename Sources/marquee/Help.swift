@@ -66,6 +66,7 @@ enum Help {
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
         Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
+        Topic("marker", "Detect and review intros and credits"),
         Topic("licence collection", "Set licence windows; choose the home page's rows"),
       ]),
     Group(

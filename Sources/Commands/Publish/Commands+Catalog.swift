@@ -56,7 +56,7 @@ extension Command {
           + " replaces existing titles. A library import adds what is missing and queues new or changed videos for"
           + " encoding. Both are safe to run again.",
         importTitles),
-    ] + archiveCommands + episodeCommands
+    ] + archiveCommands + episodeCommands + markerCommands
   }
 
   private static var archiveCommands: [Command] {

@@ -52,17 +52,15 @@ extension CatalogIndex {
   }
 
   private func sweepTerms() async throws {
-    var encoded: [String: Int64?] = [:]
-    try await scan(EncodeTable.page(.length)) { encodes in
-      for encode in encodes { encoded.updateValue(try encode.durationMilliseconds, forKey: try encode.videoID) }
+    var encoded: [String: EncodeSummary] = [:]
+    try await scan(EncodeTable.page(.summary)) { encodes in
+      for encode in encodes { encoded[try encode.videoID] = try EncodeSummary(encode) }
     }
     var licences: [String: TitleRights] = [:]
     try await scan(LicenceTable.all) { page in licences.merge(page) { $0.continued(by: $1) } }
     let known = shelf.slots.lazy.filter { $0.isEncoded || $0.rights != nil }.map(\.id)
     for id in Set(encoded.keys).union(licences.keys).union(known).subtracting(followed ?? []).sorted() {
-      shelf.set(
-        rights: licences[id], isEncoded: encoded[id] != nil,
-        durationMilliseconds: encoded[id] ?? nil, of: id)
+      shelf.set(rights: licences[id], encode: encoded[id], of: id)
     }
   }
 

@@ -202,7 +202,7 @@ final class CatalogIndex {
     stale.subtract(ids)
     followed?.formUnion(ids)
     for (id, rights) in zip(ids, rights) {
-      shelf.set(rights: rights, isEncoded: encoded[id] != nil, durationMilliseconds: encoded[id] ?? nil, of: id)
+      shelf.set(rights: rights, encode: encoded[id], of: id)
       set(titles[id], as: id)
       // An edit links its episodes at once. If one is removed before this node reads the series, no card has listed it.
       let removed = linked[id]?.subtracting(titles[id]?.episodes.map(\.id) ?? []) ?? []

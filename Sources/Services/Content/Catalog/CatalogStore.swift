@@ -57,13 +57,13 @@ struct CatalogStore {
     return titles
   }
 
-  /// - Returns: those of the titles that are encoded, and so can be played, with their lengths in milliseconds.
-  func encoded(_ ids: [String]) async throws -> [String: Int64?] {
-    var lengths: [String: Int64?] = [:]
-    for case let encode? in try await read(each: ids, { EncodeTable.read(.length, of: $0) }) {
-      lengths.updateValue(try encode.durationMilliseconds, forKey: try encode.videoID)
+  /// - Returns: those of the titles that are encoded, and so can be played.
+  func encoded(_ ids: [String]) async throws -> [String: EncodeSummary] {
+    var summaries: [String: EncodeSummary] = [:]
+    for case let encode? in try await read(each: ids, { EncodeTable.read(.summary, of: $0) }) {
+      summaries[try encode.videoID] = try EncodeSummary(encode)
     }
-    return lengths
+    return summaries
   }
 
   /// Each episode's own entry as it is stored, or one without settings.

@@ -26,11 +26,12 @@ extension Title {
     let position = bookmark.positionMilliseconds
     let slot = shelf[episode?.id ?? id]
     let duration = slot?.durationMilliseconds ?? episode?.durationMilliseconds ?? durationMilliseconds
-    let progress = duration.map { min(1, Double(position) / Double(max(1, $0))) } ?? 0
-    // Opening credits end nothing.
-    let credits = markers(of: episode?.id).filter { $0.kind == "credits" && $0.fromMilliseconds > (duration ?? 0) / 2 }
-    let isAtEnd = credits.map(\.fromMilliseconds).max().map { position >= $0 } ?? (progress >= Self.finishedProgress)
-    return isAtEnd ? nil : progress
+    guard let duration else { return 0 }
+    let markers = markers(of: episode?.id).overriding(slot?.markers ?? [])
+    guard position < Ending(markers: markers, durationMilliseconds: duration).watchedFromMilliseconds else {
+      return nil
+    }
+    return Double(position) / Double(max(1, duration))
   }
 
   public func isInSpecial(_ bookmark: Bookmark) -> Bool { episode(bookmark.episodeID)?.isSpecial == true }

@@ -32,13 +32,31 @@ public struct EncodeRow {
   public var variants: [JSON] { get throws(QueryFailure) { try json("variants")?.array ?? [] } }
   public var audioTracks: [JSON] { get throws(QueryFailure) { try json("audio_tracks")?.array ?? [] } }
   public var subtitleTracks: [JSON] { get throws(QueryFailure) { try json("subtitle_tracks")?.array ?? [] } }
-  public var chapters: JSON? { get throws(QueryFailure) { try json("chapters") } }
+  public var chapters: Chapters { get throws(QueryFailure) { Chapters(stored: try json("chapters")?.array ?? []) } }
+  /// When the chapters were written.
+  public var chaptersAtMicroseconds: Int64? {
+    get throws(QueryFailure) {
+      guard let time: Int64 = try row.optional("chapters_at") else { return try writtenAtMicroseconds }
+      return time
+    }
+  }
   public var quality: JSON? { get throws(QueryFailure) { try json("quality") } }
   public var report: JSON? { get throws(QueryFailure) { try json("report") } }
 
   private func json(_ column: String) throws(QueryFailure) -> JSON? {
     let text: String? = try row.optional(column)
     return text.flatMap { try? JSON(parsing: $0) }
+  }
+}
+
+/// What the shelf keeps of an encode.
+public struct EncodeSummary {
+  let durationMilliseconds: Int64?
+  let markers: [Marker]
+
+  public init(_ row: EncodeRow) throws(QueryFailure) {
+    durationMilliseconds = try row.durationMilliseconds
+    markers = try row.chapters.markers
   }
 }
 
@@ -66,12 +84,18 @@ public enum EncodeTable {
   /// The columns that a read selects.
   public enum Columns: String {
     case length = "video_id, duration_ms"
+    case summary = "video_id, duration_ms, chapters"
+    case markers = """
+      job_id, duration_ms, chapters, WRITETIME(chapters) AS chapters_at, WRITETIME(dash_path) AS written_at
+      """
     case origin = "job_id, encoding_profile, variants"
     case languages = "duration_ms, audio_tracks, subtitle_tracks"
     case thumbnails = "trick_play_path, holders"
     case trailer = "video_id, dash_path, hls_path, duration_ms, variants"
     case listing = "video_id, dash_path, hls_path, duration_ms, holders"
-    case playback = "dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, holders"
+    case playback = """
+      dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, duration_ms, holders
+      """
     case details = """
       job_id, encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality, \
       report, holders
@@ -143,6 +167,11 @@ public enum EncodeTable {
     return SimpleStatement(
       "UPDATE marquee.encodes SET dash_path = ?, hls_path = ?, variants = ?, audio_tracks = ?, subtitle_tracks = ?,"
         + " quality = ? WHERE video_id = ?", (texts + [videoID]).map { .text($0) })
+  }
+
+  public static func set(chapters: Chapters, of videoID: String) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.encodes SET chapters = ? WHERE video_id = ?", [.text(chapters.stored.text), .text(videoID)])
   }
 
   public static func delete(_ videoID: String) -> SimpleStatement {

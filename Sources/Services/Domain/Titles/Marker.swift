@@ -1,4 +1,4 @@
-// Editors set markers with a title; manifests hand them to players, and the credits end "Continue Watching".
+// Markers come from editors or from an encode's `Chapters`. Manifests hand them to players.
 
 import Base
 import Web
@@ -9,8 +9,27 @@ public struct Marker: Hashable, Sendable {
 
   public var kind: String
   public var fromMilliseconds: Int64
-  var toMilliseconds: Int64
+  public var toMilliseconds: Int64
   public var episodeID: String?
+
+  public init(kind: String, fromMilliseconds: Int64, toMilliseconds: Int64) {
+    self.kind = kind
+    self.fromMilliseconds = fromMilliseconds
+    self.toMilliseconds = toMilliseconds
+  }
+}
+
+extension [Marker] {
+  /// Whether one of these has the marker's kind, or overlaps it.
+  public func overrides(_ marker: Marker) -> Bool {
+    contains {
+      $0.kind == marker.kind
+        || ($0.fromMilliseconds < marker.toMilliseconds && marker.fromMilliseconds < $0.toMilliseconds)
+    }
+  }
+
+  /// These, and those of the others that they do not override.
+  public func overriding(_ others: [Marker]) -> [Marker] { self + others.filter { !overrides($0) } }
 }
 
 extension Marker: APIObject {
@@ -31,11 +50,11 @@ extension Marker: APIObject {
 
   /// Nil unless its title says what it is.
   /// - Parameter chapter: a `ListedChapter`.
-  public init?(chapter: JSON) {
+  init?(chapter: JSON) {
     switch chapter["title"]?.string?.lowercased() {
-    case "intro", "opening", "opening credits": kind = "intro"
-    case "recap", "previously on": kind = "recap"
-    case "credits", "end credits", "closing credits": kind = "credits"
+    case "intro", "opening", "op", "opening credits", "opening titles", "main titles", "title sequence": kind = "intro"
+    case "recap", "previously", "previously on": kind = "recap"
+    case "credits", "end credits", "closing credits", "ending credits", "end titles": kind = "credits"
     default: return nil
     }
     (fromMilliseconds, toMilliseconds) = (chapter["from_ms"]?.integer ?? 0, chapter["to_ms"]?.integer ?? 0)

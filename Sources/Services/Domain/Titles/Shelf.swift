@@ -18,6 +18,8 @@ public final class Shelf {
     public fileprivate(set) var isEncoded = false
     /// As the encoder has measured it.
     public fileprivate(set) var durationMilliseconds: Int64?
+    /// Those of its encode's chapters.
+    fileprivate(set) var markers: [Marker] = []
     /// Nil: it may be shown everywhere.
     public var rights: TitleRights? { restrictions.rights }
     public fileprivate(set) var restrictions = Restrictions()
@@ -211,6 +213,11 @@ public final class Shelf {
     guard let rights else { return }
     hasTerms = true
     nextWindowEdge = min(nextWindowEdge, rights.nextChange(after: clock.wallMilliseconds))
+  }
+
+  public func set(rights: TitleRights?, encode: EncodeSummary?, of id: String) {
+    set(rights: rights, isEncoded: encode != nil, durationMilliseconds: encode?.durationMilliseconds, of: id)
+    if let number = numbers[id] { slots[number].markers = encode?.markers ?? [] }
   }
 
   /// Notices windows and schedules that have taken effect.

@@ -34,6 +34,12 @@ struct CurrentTitle {
     drmSystems = top?["drm_systems"]?.array?.compactMap { $0.string.flatMap(DRMSystem.init) } ?? []
   }
 
+  /// Tells an editor why a title could not be read or changed.
+  static func words(for error: any Error) -> String {
+    if let failure = error as? QueryFailure { return failure.message }
+    return error is FileStoreFailure ? "no live node has the title's files" : "\(error)"
+  }
+
   /// The same for titles whose tracks are encrypted alike.
   var encryptionName: String { ([protection?.rawValue ?? "none"] + drmSystems.map(\.rawValue)).joined(separator: " ") }
 }

@@ -23,12 +23,15 @@ final class EncodingContext {
   let pieces: Pieces
   let subtitles: SubtitleFiles
   let trackChanges: TrackChanges
+  let detectionQueue: DetectionQueue
   let keys: TitleKeys
   let keyServer: KeyServer?
   let takeStill: EncodingService.TakeStill
   let logger: Logger
   let shelf: Shelf
   let session: AvailableSession
+
+  var detections: DetectionStore { DetectionStore(session: session) }
 
   /// This node, as messages name it.
   var localName: String { directory.liveAddress(ofNode: localHostID) ?? localHostID }
@@ -54,7 +57,10 @@ final class EncodingContext {
     trackChanges = TrackChanges(session: session, clock: world.clock, directory: directory)
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock), workers: world.workers, changes: trackChanges)
-    store = JobStore(session: session, clock: world.clock) { [trackChanges, subtitles] title throws(QueryFailure) in
+    detectionQueue = DetectionQueue(session: self.session, directory: directory)
+    store = JobStore(session: session, clock: world.clock) {
+      [trackChanges, subtitles, detectionQueue] title throws(QueryFailure) in
+      if detectionQueue.isEnabled { try await detectionQueue.add(title.videoID) }
       guard trackChanges.isEnabled else { return }
       try await trackChanges.queueAudio(of: title)
       try await subtitles.queueLateTracks(of: title)

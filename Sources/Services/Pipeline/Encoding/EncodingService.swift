@@ -35,6 +35,7 @@ public final class EncodingService: Service {
   private let interimReports: InterimReports
   private let holdings: Holdings
   private let trackUpdater: TrackUpdater
+  private let detection: DetectionJob
   private let options: EncodingOptions
   private var task: SpawnedTask?
   private var world: World { context.world }
@@ -60,6 +61,7 @@ public final class EncodingService: Service {
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: context.copies,
       files: files, store: store, logger: logger)
     trackUpdater = TrackUpdater(context)
+    detection = DetectionJob(context, threads: worker.threads)
     upkeep = Upkeep(context)
   }
 
@@ -109,12 +111,16 @@ public final class EncodingService: Service {
     _ = try await context.session.execute([
       EncodeTable.delete(videoID), SubtitleFiles.deleteAll(of: videoID), TrackChanges.deleteDubs(of: videoID),
     ])
+    if context.detectionQueue.isEnabled { _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID)) }
   }
 
   public var jobs: [BackgroundJob] {
     upkeep.backgroundJobs(scrubbingEvery: options.scrubInterval) + [
       BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
       BackgroundJob("publish_tracks", every: Self.roundPause) { _ in try await self.trackUpdater.round() },
+      BackgroundJob("detect_markers", every: .seconds(5), isPausable: true) { round in
+        if self.worker.takesTasks { try await self.detection.run(round) }
+      },
       BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.context.pieces.sweep() },
     ]
   }
@@ -148,7 +154,7 @@ public final class EncodingService: Service {
     return JobRoutes(store: context.store, manager: manager, sources: sources, uploads: uploads).routes + [
       interimReports.route
     ] + inbox.routes
-      + context.subtitles.routes + TrackRoutes(context: context).routes
+      + context.subtitles.routes + TrackRoutes(context: context).routes + MarkerRoutes(context: context).routes
   }
 
   public var gauges: [ServiceGauge] {
@@ -176,8 +182,9 @@ public final class EncodingService: Service {
   }
 
   public static var tables: [ServiceTable] {
-    [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TrackChanges.tables
-      + TitleKeys.tables
+    let markers = DetectionStore.tables + [DetectionQueue.table, DetectionJob.leases]
+    return [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TrackChanges.tables
+      + TitleKeys.tables + markers
   }
 
   public var findings: [ServiceFinding] {

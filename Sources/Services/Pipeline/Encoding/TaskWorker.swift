@@ -20,7 +20,7 @@ final class TaskWorker {
   private let context: EncodingContext
   private let scheduler: JobScheduler
   private let uploads: UploadSweeper
-  private let threads: ThreadBudget
+  let threads: ThreadBudget
   private var core: WorkerCore
   private var attempts: [UUID: Attempt] = [:]
   private var registered: WorkerRecord?

@@ -50,17 +50,12 @@ final class TrackUpdater {
       if let due = retryAt.get(cursor), world.clock.now < due { continue }
       let pending = try await changes.pending(of: cursor)
       do { try await publish(pending, of: cursor) } catch {
-        let problem = Self.words(for: error)
+        let problem = CurrentTitle.words(for: error)
         context.logger.warning("could not change a title's tracks; will retry", ["video": cursor, "reason": problem])
         retryAt.set(cursor, world.clock.now + Self.retryPause)
         for change in pending { try await changes.note(problem, of: change) }
       }
     }
-  }
-
-  private static func words(for error: any Error) -> String {
-    if let failure = error as? QueryFailure { return failure.message }
-    return error is FileStoreFailure ? "no live node has the title's files" : "\(error)"
   }
 
   private func publish(_ pending: [TrackChange], of videoID: String) async throws {

@@ -122,7 +122,7 @@ private struct EncodeDetails {
     shown.profile = try row.profile ?? ""
     shown.audioTracks = try row.audioTracks
     shown.subtitleTracks = try row.subtitleTracks
-    shown.chapters = try row.chapters
+    shown.chapters = .array(try row.chapters.ofSource)
     shown.quality = try row.quality.map { APIVerbatim($0) }
   }
 

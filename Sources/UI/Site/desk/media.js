@@ -30,6 +30,7 @@ export class Video {
   /** @param {string} titleID @param {string} episodeID The one to show first, or empty. @param {AbortSignal} signal */
   constructor(titleID, episodeID, signal) {
     this.titleID = titleID
+    this.signal = signal
     this.id = episodeID || titleID
     this.preview = new Preview(signal)
     this.element = section("Video", this.#chooser, this.preview.element, this.#facts)
@@ -50,6 +51,13 @@ export class Video {
     if (!options.some(([id]) => id === this.id)) choose(options[0]?.[0] ?? this.titleID)
     this.#chooser.hidden = !options.length
     fill(this.#chooser, select("Episode", "episode", options, this.id, choose))
+  }
+
+  /** @param {string} id The film's, or an episode's. @param {number} milliseconds */
+  async showFrame(id, milliseconds) {
+    this.id = this.#chooser.querySelector("select").value = id
+    await this.#update(this.signal)
+    await this.preview.showFrame(milliseconds)
   }
 
   /** @param {AbortSignal} signal */

@@ -14,6 +14,7 @@ import {hint, status} from "../staff/parts.js"
 const TONES = {
   live: "good", published: "good", done: "good", succeeded: "good", scheduled: "warn", paused: "warn", waiting: "warn",
   "needs review": "warn", held: "bad", active: "good", ending: "warn", past_due: "bad", failed: "bad",
+  detected: "good", accepted: "good", proposed: "warn",
 }
 
 export const ID_RULE = {

@@ -10,6 +10,7 @@ import {deleteButton, deletedPanel} from "./deletion.js"
 import {Conflict, Draft} from "./draft.js"
 import {details, episodes, LABELS, markers, otherLicensors, ratings, translations} from "./fields.js"
 import {licences} from "./licences.js"
+import {markerReview} from "./markers.js"
 import {artwork, Video} from "./media.js"
 import {
   badge, button, checkbox, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
@@ -119,9 +120,10 @@ class Editor {
     const checks = checklist(id, this.#publication, signal)
     const history = this.#versions()
     const video = this.#video = new Video(id, parameter("episode"), signal)
-    this.#refreshes = [checks.refresh, history.refresh]
+    const review = markerReview(id, video, signal)
+    this.#refreshes = [checks.refresh, history.refresh, review.refresh]
     fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal))
-    fill(this.#belowForm, video.tracks.element, history.element)
+    fill(this.#belowForm, review.element, video.tracks.element, history.element)
   }
 
   #drawPublication() {

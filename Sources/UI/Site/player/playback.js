@@ -10,12 +10,12 @@ import {Link} from "./link.js"
 const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
 /** How long a start waits for queued positions to be sent, since they decide where it resumes. */
 const FLUSH_MILLISECONDS = 1500
+/** The video may end this much before the length that its MPD states. */
+const END_SLACK_SECONDS = 0.1
 
-/** Seconds from which on it counts as watched. */
-export function creditsAt({markers}, seconds) {
-  const marker = markers?.find(one => one.kind === "credits" && one.from_ms < seconds * 1000)
-  return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
-}
+/** The server's rule. A manifest from an earlier release has none, so only the very end counts. */
+export const isWatched = ({ending}, position, seconds) =>
+  position >= Math.min((ending?.watched_from_ms ?? Infinity) / 1000, seconds - END_SLACK_SECONDS)
 
 /** How far the node's clock is ahead, in milliseconds. A fresh manifest's ID is a UUID of version 1, which tells the time. */
 export function clockSkew({playback_session_id}) {
@@ -161,7 +161,7 @@ export class Playback {
     if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.#now}
     return {
       episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
-      completed: video.currentTime >= creditsAt(this.manifest, seconds), reported_at_ms: this.#place.since,
+      completed: isWatched(this.manifest, video.currentTime, seconds), reported_at_ms: this.#place.since,
     }
   }
 

@@ -69,6 +69,7 @@ private final class Shelf: DownloadSlots {
         ("dash_path", .text, "a/m.mpd"), ("hls_path", .text, "a/m.m3u8"), ("variants", .text, .null),
         ("audio_tracks", .text, .null), ("subtitle_tracks", .text, .null),
         ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
+        ("duration_ms", .bigint, .null),
         ("holders", .set(.text), .texts(set: ["here"])),
       ])
   }

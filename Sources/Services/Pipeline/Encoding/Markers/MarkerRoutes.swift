@@ -1,0 +1,110 @@
+// Editors list a title's markers, ask for their detection, and accept or dismiss the results.
+
+import Base
+import Intros
+import Sessions
+import Titles
+import Web
+
+struct MarkerRoutes {
+  private static let path = "/api/v1/catalog/{video_id}/markers"
+  private static let videosPerRead = 64
+
+  let context: EncodingContext
+
+  var routes: [Route] {
+    let refusals = [(404, "There is no such title."), (503, "Too few nodes are up, or the catalogue is loading.")]
+    let tooEarly = (409, "It needs feature level 5.")
+    return [
+      Route(
+        .get, Self.path, access: .content, operation: "markers",
+        summary: "Lists the markers of a film, an episode or all episodes of a series, with the proposals.",
+        answers: [(200, "The markers of each encoded video.")] + refusals, result: .response(APIList<VideoMarkers>.self)
+      ) { request in
+        let ids = try videoIDs(request)
+        var videos: [VideoMarkers] = []
+        for start in stride(from: 0, to: ids.count, by: Self.videosPerRead) {
+          videos += try await list(Array(ids[start...].prefix(Self.videosPerRead)))
+        }
+        return WebResponse(APIList(videos))
+      },
+      Route(
+        .post, "/api/v1/catalog/{video_id}/marker-detection", access: .content, operation: "detectMarkers",
+        summary: "Queues an episode, or all of a series, for the detection of intros and credits. Safe to retry.",
+        answers: [(204, "The episodes are queued."), (400, "It has no encoded episode."), tooEarly] + refusals
+      ) { request in
+        try await queue(videoIDs(request))
+        return WebResponse(204)
+      },
+      Route(
+        .put, Self.path + "/{kind}", access: .content, operation: "decideMarker",
+        summary: "Accepts or dismisses the intro or the credits that were detected in an episode.",
+        body: .request(MarkerDecision.self),
+        answers: [(204, "The decision is saved."), (400, "No such marker was detected."), tooEarly] + refusals
+      ) { request in
+        try await decide(MarkerDecision(request: request.json), request)
+        return WebResponse(204)
+      },
+    ]
+  }
+
+  private func slot(_ request: WebRequest) throws(Problem) -> Shelf.Slot {
+    guard context.shelf.isWhole else { throw Shelf.notReady }
+    guard let slot = context.shelf[request.parameters["video_id"] ?? ""] else { throw Shelf.noTitle }
+    return slot
+  }
+
+  /// Those that are encoded.
+  private func videoIDs(_ request: WebRequest) throws(Problem) -> [String] {
+    let slot = try slot(request)
+    let episodes = slot.card?.title.episodes.map(\.id) ?? []
+    return (episodes.isEmpty ? [slot.id] : episodes).filter { context.shelf[$0]?.isEncoded == true }
+  }
+
+  private func list(_ ids: [String]) async throws -> [VideoMarkers] {
+    let encodes = try await context.session.read(ids.map { EncodeTable.read(.markers, of: $0) })
+    var queued = ids.map { _ in false }
+    var detections = ids.map { _ in Detection() }
+    if context.detectionQueue.isEnabled {
+      queued = try await context.session.read(ids.map(DetectionQueue.contains))
+      detections = try await context.session.read(ids.map(DetectionStore.read))
+    }
+    return try ids.enumerated().map { index, id in
+      let title = context.shelf[context.shelf.series(of: id) ?? id]?.card?.title
+      let episode = title?.episode(id)
+      let edited = title?.markers(of: episode?.id) ?? []
+      let chosen = edited.overriding(try encodes[index]?.chapters.namedMarkers ?? [])
+      var markers = chosen.map { ListedMarker(marker: $0, state: edited.contains($0) ? .editor : .chapter) }
+      markers += detections[index].markers(ofEncode: try encodes[index]?.jobID).filter { !chosen.overrides($0.marker) }
+      return VideoMarkers(
+        videoID: id, episode: episode?.label, isQueued: queued[index] && episode != nil,
+        problem: detections[index].problem,
+        markers: markers.sorted { $0.marker.fromMilliseconds < $1.marker.fromMilliseconds })
+    }
+  }
+
+  private func queue(_ ids: [String]) async throws {
+    try context.require(.markerDetection, for: "Detecting intros")
+    guard ids.contains(where: { context.shelf.series(of: $0) != nil }) else {
+      throw Problem.badRequest("Detection compares a season's episodes. Name a series that has encoded episodes.")
+    }
+    for id in ids { try await context.detectionQueue.add(id) }
+  }
+
+  private func decide(_ decision: MarkerDecision, _ request: WebRequest) async throws {
+    try context.require(.markerDetection, for: "Deciding on a marker")
+    let id = try slot(request).id
+    guard let kind = Section.Kind(rawValue: request.parameters["kind"] ?? "") else {
+      throw Problem.badRequest("The kind must be intro or credits.")
+    }
+    let (encode, detection) = try await context.session.read(
+      EncodeTable.read(.markers, of: id), DetectionStore.read(id))
+    let markers = detection.markers(ofEncode: try encode?.jobID)
+    guard var marker = markers.first(where: { $0.marker.kind == kind.rawValue }) else {
+      throw Problem.badRequest(
+        "This video has no detected \(kind.rawValue). Name an episode that has, or add a marker to the title.")
+    }
+    marker.state = decision.isAccepted ? .accepted : .dismissed
+    try await context.detections.put(decision: marker, on: kind, of: id)
+  }
+}
