@@ -65,10 +65,15 @@ struct SiteFiles: Sendable {
     serviceWorker = text("service-worker.js").replacing("{pages}", with: firstSegments.joined(separator: " "))
   }
 
-  /// Empties the lines that are only a comment, so line numbers stay. No string of a script may have such a line.
+  /// Removes the comments that begin a line, and keeps line numbers. No string of a script may have such a line.
   private static func withoutComments(_ script: [UInt8]) -> [UInt8] {
-    let lines = script.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
-      line.drop { $0 == 0x20 }.starts(with: "// ".utf8) ? [] : line
+    var isInBlock = false
+    let lines = script.split(separator: 0x0A, omittingEmptySubsequences: false).map { line -> ArraySlice<UInt8> in
+      let text = line.drop { $0 == 0x20 }
+      guard isInBlock || text.starts(with: "/**".utf8) else { return text.starts(with: "// ".utf8) ? [] : line }
+      let end = text.firstRange(of: "*/".utf8)?.upperBound
+      isInBlock = end == nil
+      return text[(end ?? text.endIndex)...]
     }
     return Array(lines.joined(separator: [0x0A]))
   }

@@ -46,6 +46,11 @@ import Testing
     #expect(served == Array("\n\nopen(\"https://a\")\n".utf8))
   }
 
+  @Test func typeAnnotationsAreNotServed() {
+    let served = site(["app.js": "/**\n * @param {A} a\n */\n/** @type {B} */ (b).c(2\n  * 3)"]).files["app.js"]?.bytes
+    #expect(served == Array("\n\n\n (b).c(2\n  * 3)".utf8))
+  }
+
   @Test func allFilesTogetherAreSmall() {
     #expect(SiteFiles.embedded.files.values.reduce(0) { $0 + $1.gzipped.count } < 250 << 10)
   }
