@@ -30,6 +30,18 @@ import Testing
     #expect(scheduler.mayRun(Workload(.cluster)))
   }
 
+  @Test func fewerPagesStartInATurnWhileTurnsAreLong() {
+    var started = 0
+    for _ in 0..<200 { scheduler.enqueue(Workload(.browsing, .request)) { started += 1 } }
+    let counts = [1, 50, 50, 50, 50, 50, 50, 1, 1].map { milliseconds in
+      started = 0
+      loop.clock.advance(.milliseconds(milliseconds))
+      _ = loop.timers.runNext()
+      return started
+    }
+    #expect(counts == [32, 16, 8, 4, 2, 1, 1, 2, 3])
+  }
+
   @Test func everyClassKeepsItsShareOfTheLoop() {
     let classes = Priority.allCases.dropFirst()
     for priority in classes { saturate(Workload(priority), microseconds: 200 * Int(priority.rawValue)) }

@@ -38,6 +38,7 @@ public final class Scheduler {
   /// Set while queued tasks run.
   private var sliceEnd: Instant?
   private var scanPause = ScanPause()
+  private var pages = PageAllowance()
   private var contendedUntil = Instant(nanoseconds: .min)
   private var wakeUp: (due: Instant, token: TimerToken)?
 
@@ -52,6 +53,10 @@ public final class Scheduler {
     let now = clock.now
     if workload.priority <= .starting || workload.kind == .request { noteContention(now: now) }
     if workload.priority == .starting { scanPause.extend(now: now) }
+    if workload.kind == .request {
+      guard pages.allows(workload, now: now) else { return false }
+      pages.noteStart(of: workload, now: now)
+    }
     if let sliceEnd { return clock.exactNow < sliceEnd && !isPaused(workload, now: now) }
     return active.isEmpty && clock.exactNow.nanoseconds - now.nanoseconds < slice(of: workload, now: now)
   }
@@ -109,11 +114,13 @@ public final class Scheduler {
   }
 
   private func runSlice() {
-    wakeUp = nil
     var now = clock.exactNow
+    let turn = clock.now
+    if let wakeUp { pages.beginSlice(after: now - wakeUp.due, now: turn) }
+    wakeUp = nil
     var used: Int64 = 0
     var mostUrgent = Priority.background
-    while let queue = next(now: now) {
+    while let queue = next(now: now, where: { pages.allows($0, now: turn) }) {
       let workload = queue.workload
       let left = slice(of: workload, now: now) - used
       if used > 0, left <= 0 { break }
@@ -121,6 +128,7 @@ public final class Scheduler {
       if used > 0, workload.kind == .scan, mostUrgent < workload.priority { break }
       mostUrgent = min(mostUrgent, workload.priority)
       sliceEnd = Instant(nanoseconds: now.nanoseconds + left)
+      pages.noteStart(of: workload, now: turn)
       used += runFirst(of: queue, now: &now)
     }
     sliceEnd = nil
@@ -132,9 +140,9 @@ public final class Scheduler {
     workload.kind == .scan && workload.priority >= .outside && now < scanPause.end
   }
 
-  private func next(now: Instant) -> WorkQueue? {
+  private func next(now: Instant, where isAllowed: (Workload) -> Bool = { _ in true }) -> WorkQueue? {
     var best: WorkQueue?
-    for queue in active where !isPaused(queue.workload, now: now) {
+    for queue in active where !isPaused(queue.workload, now: now) && isAllowed(queue.workload) {
       let priority = queue.workload.priority
       queue.virtualNanoseconds = max(queue.virtualNanoseconds, virtualNanoseconds - Self.maxLagNanoseconds)
       if let best, (best.virtualNanoseconds, best.workload.priority) <= (queue.virtualNanoseconds, priority) {

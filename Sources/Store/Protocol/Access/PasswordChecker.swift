@@ -184,9 +184,15 @@ public final class PasswordChecker {
     for queued in abandoned { refuse(queued.work, .full) }
   }
 
+  /// Under a CPU quota, a thread's nice value does not protect the event loop.
+  private func maxRunning(now: Instant) -> Int {
+    let areStreamsLate = world.scheduler.meter.longestWait(in: .loop, .streaming, now: now) > .milliseconds(50)
+    return areStreamsLate ? 1 : configuration.maxRunning
+  }
+
   private func runNext() {
     let now = world.clock.now
-    while running < configuration.maxRunning, let (queued, refusal) = queue.takeNext(now: now) {
+    while running < maxRunning(now: now), let (queued, refusal) = queue.takeNext(now: now) {
       world.scheduler.meter.noteWait(in: .passwords, .starting, since: queued.since, now: now)
       switch (queued.work, refusal) {
       case (_, let refusal?): refuse(queued.work, refusal)
