@@ -350,7 +350,7 @@ struct ReadRun {
       times = EntryCodec.deletionTimes(entry.value, overdueBefore: overdueBefore)
     }
     dead.noteElements(times, at: key.token)
-    if times.earliest <= command.nowInSeconds, !EntryCodec.isPlainlyLive(entry.value) {
+    if max(times.earliest, times.livenessExpiry) <= command.nowInSeconds, !EntryCodec.isPlainlyLive(entry.value) {
       dead.noteTombstone(at: key.token, isOverdue: times.earliest < overdueBefore)
     }
     return entry

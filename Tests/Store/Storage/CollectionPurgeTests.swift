@@ -38,6 +38,14 @@ import Testing
     return try machine.store.read(readPartition(key, now: now)).partitions[0].entries[0].row().cells
   }
 
+  @Test(arguments: [(199, 0), (200, 1)]) func aRowWithANullIsATombstoneOnlyOnceItExpires(now: Int, count: Int) throws {
+    let null = Cell(column: 1, path: [1], timestampMicroseconds: 1, localDeletionSeconds: 100, value: nil)
+    let row = Row(liveness: Liveness(timestampMicroseconds: 1, ttlSeconds: 100, expirySeconds: 200), cells: [null])
+    try machine.store.write(mutation(key, [.row(clustering: [], row)]))
+    _ = try read(at: Int64(now))
+    #expect(machine.store.usage(incarnation: someIncarnation).tombstonesRead == UInt64(count))
+  }
+
   @Test(arguments: [false, true]) func aReadAsksForTheRepairAndThenForThePurge(hasExpired: Bool) throws {
     var asked: [TokenRange] = []
     machine.store.compactor.onOverdue = { asked.append($1) }

@@ -209,7 +209,10 @@ public enum EntryCodec {
     let times = try? bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
       let (head, base) = try decodeHead(from: &reader)
       var times = DeletionTimes()
-      if let liveness = head.liveness, liveness.ttlSeconds > 0 { times.earliest = liveness.expirySeconds }
+      if let liveness = head.liveness, liveness.ttlSeconds > 0 {
+        times.earliest = liveness.expirySeconds
+        times.livenessExpiry = liveness.expirySeconds
+      }
       if let deletion = head.deletion { times.earliest = min(times.earliest, deletion.localDeletionSeconds) }
       for part in head.collectionDeletions { times.earliest = min(times.earliest, part.deletion.localDeletionSeconds) }
       for _ in 0..<(try reader.count(max: maxCells)) {
