@@ -224,6 +224,17 @@ extension AccountStore {
     remove("stream", stream.id, of: userID)
   }
 
+  /// A range tombstone over the ended streams before these. It lets compaction drop their own tombstones, which every
+  /// read of the account would meet for ten days.
+  /// - Parameter kept: all streams that the same change leaves or adds.
+  public static func trimStreams(before kept: [PlayingStream], of userID: UUID) -> SimpleStatement? {
+    let starts = kept.compactMap { TimeUUIDs.milliseconds(of: $0.id) }
+    guard starts.count == kept.count, let first = starts.min(), first > 0 else { return nil }
+    return SimpleStatement(
+      "DELETE FROM \(table) WHERE user_id = ? AND kind = 'stream' AND id < ?",
+      [.uuid(userID), .uuid(TimeUUIDs.first(atMilliseconds: first - 1))])
+  }
+
   public static func remove(_ download: Download, of userID: UUID) -> SimpleStatement {
     remove("download", download.id, of: userID)
   }

@@ -34,6 +34,8 @@ public final class Streams: StreamSlots {
   static let leaseMilliseconds: Int64 = 45_000
   /// As many as an account has devices.
   private static let maxPausedStreams = 30
+  /// A prime, because the clock chooses the start.
+  private static let startsPerTrim: Int64 = 17
 
   let store: AccountStore
   private let leases: StreamLeases
@@ -133,6 +135,11 @@ public final class Streams: StreamSlots {
       displaced = silent.count(where: canFetch)
       var changes = gone.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(next, of: userID)]
       if let budget = stream.budget { changes.append(AccountStore.set(budget, ofStream: stream.id, of: userID)) }
+      if next.heldUntilMilliseconds % Self.startsPerTrim == 0,
+        let trim = AccountStore.trimStreams(before: others + paused + [next], of: userID)
+      {
+        changes.append(trim)
+      }
       return ((), changes)
     }
     surplus += displaced

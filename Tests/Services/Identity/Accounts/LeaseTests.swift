@@ -50,6 +50,20 @@ import Titles
     #expect(throws: StreamRefusal.ended) { try renew(lease, after: 0) }
   }
 
+  @Test func endedStreamsDoNotPileUpAsTombstonesAndOthersStay() throws {
+    let select = "SELECT id FROM marquee_strong.accounts WHERE kind = 'stream' ALLOW FILTERING"
+    for start in 0..<100 {
+      bed.pass(.milliseconds(100))
+      _ = try bed.play("film", on: start % 5 == 4 ? television : phone, limit: 2)
+      #expect(bed.bed.rows(select).count == 2)
+    }
+    var entries = 0
+    bed.bed.replica.read(try #require(bed.bed.replica.reads.last)) {
+      entries = (try? $0.get())?.partitions.flatMap(\.entries).count ?? 0
+    }
+    #expect((2...40).contains(entries))
+  }
+
   @Test func aLateOrForgedLeaseNeedsATransaction() throws {
     let lease = try renew(nil)
     for (token, seconds) in [("9" + lease, 1), (lease + "0", 1), ("", 1), ("..", 1), (lease, 41)] {
