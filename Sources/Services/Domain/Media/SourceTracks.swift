@@ -83,10 +83,14 @@ public struct SubtitleSource: Hashable, Sendable {
   public private(set) var isInVideo = false
   /// Into which `EncodePlan.subtitlesCommand` writes them.
   public var file: String { "s\(index).txt" }
-  /// The format that they are copied in. Nil for those that are converted to SubRip.
+  /// The format that they are copied in. Nil for those that are converted.
   private let ownFormat: String?
+  /// Closed captions keep their positions only as ASS.
+  private let convertedFormat: String
   /// ffmpeg's WebVTT encoder does not escape text, so `SubtitleFile` does that conversion.
-  var outputOptions: [String] { ["-c:s", ownFormat == nil ? "srt" : "copy", "-f", ownFormat ?? "srt"] }
+  var outputOptions: [String] {
+    ["-c:s", ownFormat == nil ? convertedFormat : "copy", "-f", ownFormat ?? convertedFormat]
+  }
 
   init?(captionsIn video: Int, language: String) {
     guard let track = SubtitleTrack(language: language, kind: .sdh) ?? SubtitleTrack(language: "und", kind: .sdh)
@@ -95,6 +99,7 @@ public struct SubtitleSource: Hashable, Sendable {
     self.track = track
     isInVideo = true
     ownFormat = nil
+    convertedFormat = "ass"
   }
 
   /// Nil where they are no text.
@@ -107,6 +112,7 @@ public struct SubtitleSource: Hashable, Sendable {
     else { return nil }
     self.index = index
     self.track = track
+    convertedFormat = stream["codec_name"] == "eia_608" ? "ass" : "srt"
     ownFormat = ["subrip": "srt", "ass": "ass", "webvtt": "webvtt"][stream["codec_name"]?.string ?? ""]
   }
 }

@@ -8,7 +8,7 @@ import World
 struct EmbeddedSubtitles: Sendable {
   struct Track: Sendable {
     let file: Attempted<PublishedFile>
-    /// Why it has no file.
+    /// Why it has no file, or lacks cues.
     let findings: QCFindings
   }
 
@@ -67,7 +67,8 @@ struct SubtitleExtractor {
       switch try await attempt.retrying({ try await attempt.context.subtitles.read(bytes, as: source.track) }) {
       case .success(let text) where text.webVTT.utf8.count <= SubtitleTrack.maxBytes:
         let file = try await attempt.results.add([UInt8](text.webVTT.utf8), type: PublishedFile.subtitlesType)
-        return EmbeddedSubtitles.Track(file: Attempted(file), findings: QCFindings())
+        let remarks = source.track.remarks(skippedCues: text.skippedCues)
+        return EmbeddedSubtitles.Track(file: Attempted(file), findings: QCFindings(remarks: remarks))
       case .success: break
       case .failure where source.isInVideo:
         // Broadcast encoders write the field even when there is nothing to say.

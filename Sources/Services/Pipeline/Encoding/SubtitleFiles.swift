@@ -88,7 +88,7 @@ final class SubtitleFiles {
     }
     let insert = SimpleStatement(
       "INSERT INTO marquee.subtitles (video_id, track, webvtt) VALUES (?, ?, ?)",
-      [.text(id), .text(track.name), .text(file.webVTT)])
+      [.text(id), .text(track.name), .text(file.stored)])
     if isDeferred {
       _ = try await session.execute([insert])
     } else {

@@ -14,12 +14,16 @@ public struct AlignedSubtitles: Sendable {
   public let isGuessed: Bool
   public let cueCount: Int
   public let cuesOutside: Int
+  /// As in `SubtitleFile`.
+  public let skippedCues: String?
 
   /// - Parameters:
-  ///   - stored: a `SubtitleFile`'s WebVTT.
+  ///   - stored: see `SubtitleFile.stored`.
   ///   - timecode: the source's start, read as a clock, or 0. It is in milliseconds, as the title's `length` is.
   public init(_ stored: String, timecode: Int, length: Int) {
     var blocks = stored.split(separator: "\n\n")
+    let hasSkipped = blocks.last?.hasPrefix(SubtitleFile.skippedNote) == true
+    skippedCues = hasSkipped ? String(blocks.removeLast().dropFirst(SubtitleFile.skippedNote.count)) : nil
     let isSlow = blocks.dropFirst().first == Substring(SubtitleFile.slowTimecodeNote)
     if isSlow { blocks.remove(at: 1) }
     let cues = blocks.map(Self.cue)
@@ -33,7 +37,7 @@ public struct AlignedSubtitles: Sendable {
     isGuessed = timecode > 0 ? gain == 0 : shift > 0
     cueCount = count
     cuesOutside = count - inside(shift)
-    guard shift > 0 || isSlow else {
+    guard shift > 0 || isSlow || hasSkipped else {
       webVTT = stored
       return
     }
@@ -42,7 +46,7 @@ public struct AlignedSubtitles: Sendable {
       guard cue.end > shift else { return nil }
       return "\(CueTime.text(max(0, cue.start - shift))) --> \(CueTime.text(cue.end - shift))\(cue.text)"
     }
-    webVTT = moved.joined(separator: "\n\n")
+    webVTT = moved.joined(separator: "\n\n") + (hasSkipped ? "\n" : "")
   }
 
   /// Its text is all that follows the times.

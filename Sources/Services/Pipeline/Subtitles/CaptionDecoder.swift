@@ -58,9 +58,17 @@ struct CaptionDecoder {
     return first < 0x18
   }
 
+  /// Data was lost, which may have erased either memory. Clears both, so that no caption lingers or returns.
+  /// - Parameter milliseconds: if it is unknown, the caption that shows has no length, which `SubtitleFile` repairs.
+  mutating func discard(at milliseconds: Int?) {
+    if let start = shownSince, let cue = shown.cue(from: start, to: milliseconds ?? start) { cues.append(cue) }
+    shown = CaptionScreen()
+    hidden = CaptionScreen()
+    shownSince = nil
+  }
+
   mutating func finish() -> [Cue] {
-    // A caption that is never erased has no length, which `SubtitleFile` repairs.
-    if let start = shownSince, let cue = shown.cue(from: start, to: start) { cues.append(cue) }
+    discard(at: nil)
     return cues
   }
 

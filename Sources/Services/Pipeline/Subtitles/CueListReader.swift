@@ -1,10 +1,12 @@
 // Reads SubRip and WebVTT. Cues are found by their timing lines, not by blank lines and numbers, which real files often
-// lack or have too many of. A timing line that cannot be read is an error, so that no cue is lost silently.
+// lack or have too many of. A cue whose timing line cannot be read is counted, so that none is lost silently.
 
 struct CueListReader {
   private static let arrowParts = ["-", "–", "—", " ", "\t", "\u{A0}"]
   private static let settingNames = ["line", "position", "size", "align", "vertical"]
   private static let blockNames = ["NOTE", "STYLE", "REGION", "WEBVTT"]
+  /// ffmpeg starts every closed caption with this when it writes SubRip, and drops the position that it belongs to.
+  private static let captionPrefix = #"<font face="Monospace">{\an7}"#
 
   private let isWebVTT: Bool
   private var cues: [Cue] = []
@@ -12,30 +14,40 @@ struct CueListReader {
   private var pending: [Line] = []
   /// Whether the first cue has a number.
   private var isNumbered = false
+  /// Whether the last cue has no valid times. It gets no text, and so is not published.
+  private var isSkipping = false
 
   private init(isWebVTT: Bool) { self.isWebVTT = isWebVTT }
 
-  static func cues(_ lines: [Line]) throws(SubtitleFailure) -> [Cue] {
+  static func cues(_ lines: [Line]) -> CueList {
     var reader = CueListReader(isWebVTT: lines.first { !$0.isBlank }?.bytes.starts(with: "WEBVTT".utf8) == true)
     var isInComment = false
+    var skipped = SkippedCues()
     for line in lines {
       if let cue = timing(line.bytes) {
-        reader.removeIdentifier()
-        reader.finishCue()
-        reader.cues.append(cue)
+        reader.start(cue)
         isInComment = false
         continue
       }
       isInComment = !line.isBlank && (isInComment || reader.startsComment(line))
       if isInComment { continue }
       guard !reader.isMeantAsTiming(line) else {
-        throw SubtitleFailure(
-          line, "has no valid times: \"\(line.bytes.text.prefix(60))\"; write them as 00:01:02,500 --> 00:01:04,000")
+        let found = line.bytes.prefix(60).text
+        skipped.add(SubtitleFailure(line, "has no valid times: \"\(found)\"; a time is written as 00:01:02,500"))
+        reader.start(nil)
+        continue
       }
       reader.pending.append(line)
     }
     reader.finishCue()
-    return reader.cues
+    return CueList(cues: reader.cues, skipped: skipped)
+  }
+
+  private mutating func start(_ cue: Cue?) {
+    removeIdentifier()
+    finishCue()
+    cues.append(cue ?? Cue(start: 0, end: 0))
+    isSkipping = cue == nil
   }
 
   private static func timing(_ line: Bytes) -> Cue? {
@@ -92,12 +104,15 @@ struct CueListReader {
 
   private mutating func finishCue() {
     defer { pending = [] }
-    guard !cues.isEmpty else { return }
+    guard !cues.isEmpty, !isSkipping else { return }
     var text = CueText()
     for line in pending {
       text.append(markup: line.bytes, isWebVTT: isWebVTT)
       text.breakLine()
     }
     cues[cues.count - 1].text = text.finish()
+    if cues[cues.count - 1].settings.isEmpty, pending.first?.bytes.starts(with: Self.captionPrefix.utf8) != true {
+      cues[cues.count - 1].settings = text.position.placement().settings
+    }
   }
 }

@@ -1,4 +1,4 @@
-// The markup of ASS. WebVTT can express its bold, italics and underline; fonts, colours and positions are dropped.
+// The markup of ASS. WebVTT can express its bold, italics, underline and positions; fonts and colours are dropped.
 
 extension CueText {
   static let styleTags: [Tag] = [.bold, .italic, .underline]
@@ -46,6 +46,8 @@ extension CueText {
       } else if let tag = Tag(rawValue: name) {
         // Bold may be given as a font weight.
         set(tag, isOn: value.map { $0 == 1 || $0 > 400 } ?? style.contains(tag))
+      } else {
+        position.apply(tag: name, argument: code)
       }
     }
   }

@@ -11,6 +11,8 @@ struct CueText {
 
   /// While it is set, text is dropped: ASS writes vector drawings in its place.
   var isDrawing = false
+  /// What the tags in the text have said so far.
+  var position = ASSPosition()
 
   private var output: [UInt8] = []
   /// The tags that are open in the output, and those that apply to the next text; the outermost first.

@@ -11,19 +11,26 @@ enum SCCReader {
     var decoder = CaptionDecoder()
     var timecode = Timecode(frameRate: 30, isFractional: true)
     var frame = 0
+    var skipped = SkippedCues()
     for line in lines.filter({ !$0.isBlank }).dropFirst() {
       let words = line.bytes.split(whereSeparator: \.isSpace)
       let fields = words[0].split(omittingEmptySubsequences: false) { ":;.,".utf8.contains($0) }
-      timecode.dropsFrames = words[0].contains { ";.,".utf8.contains($0) }
-      guard let start = timecode.frame(fields.map { Int($0.text) ?? -1 }) else {
-        throw SubtitleFailure(line, "does not start with a timecode such as 01:00:02:15 or 01:00:02;15")
+      var own = timecode
+      own.dropsFrames = words[0].contains { ";.,".utf8.contains($0) }
+      guard let start = own.frame(fields.map { Int($0.text) ?? -1 }) else {
+        skipped.add(SubtitleFailure(line, "does not start with a timecode such as 01:00:02:15 or 01:00:02;15"))
+        decoder.discard(at: nil)
+        continue
       }
+      timecode = own
       if start > frame { decoder.pause() }
       frame = max(frame, start)
-      for word in words.dropFirst() {
-        guard word.count == 4, let pair = UInt16(word.text, radix: 16) else {
-          throw SubtitleFailure(line, "has \"\(word.text.prefix(20))\" where four hexadecimal digits must be")
-        }
+      if let word = words.dropFirst().first(where: { Self.pair($0) == nil }) {
+        skipped.add(SubtitleFailure(line, "has \"\(word.prefix(20).text)\" where four hexadecimal digits must be"))
+        decoder.discard(at: timecode.milliseconds(ofFrame: frame))
+        continue
+      }
+      for pair in words.dropFirst().compactMap(Self.pair) {
         guard decoder.take(pair, at: timecode.milliseconds(ofFrame: frame)) else {
           throw SubtitleFailure(line, "has captions for channel CC2; export each channel as a file of its own")
         }
@@ -33,6 +40,8 @@ enum SCCReader {
         frame += 1
       }
     }
-    return CueList(cues: decoder.finish(), hasSlowTimecode: timecode.isSlow)
+    return CueList(cues: decoder.finish(), skipped: skipped, hasSlowTimecode: timecode.isSlow)
   }
+
+  private static func pair(_ word: Bytes) -> UInt16? { word.count == 4 ? UInt16(word.text, radix: 16) : nil }
 }

@@ -10,12 +10,15 @@ struct STLReader {
   /// Extension block numbers.
   private static let lastBlock: UInt8 = 0xFF
   private static let userData: UInt8 = 0xFE
-  /// Teletext has 23 rows.
-  private static let topRows: ClosedRange<UInt8> = 1...6
+  private static let teletextRows = 23
+  /// With fewer, the header counts the rows of a subtitle instead of the screen's.
+  private static let minScreenRows = 11
+  /// By a block's justification code.
+  private static let alignments: [UInt8: CuePlacement.Alignment] = [1: .left, 3: .right]
 
   private let timecode: Timecode
   private let encoding: String
-  private let isTeletext: Bool
+  private let rowCount: Int
 
   static func recognises(_ bytes: [UInt8]) -> Bool {
     bytes.count >= 11 && bytes[3..<6].text == "STL" && bytes[8..<11].text == ".01"
@@ -32,8 +35,9 @@ struct STLReader {
     // Some tools write 23 for 23.976 fps. With 30 they do not say whether frames are dropped, so it counts as a clock.
     let reader = STLReader(
       timecode: Timecode(frameRate: rate == 23 ? 24 : rate, isFractional: rate == 23), encoding: encodings[table],
-      isTeletext: "12".utf8.contains(bytes[11]))
+      rowCount: "12".utf8.contains(bytes[11]) ? teletextRows : Int(bytes[253..<255].text) ?? 0)
     var cues: [Cue] = []
+    var skipped = SkippedCues()
     var text: [UInt8] = []
     for start in stride(from: headerBytes, to: bytes.count - spare, by: blockBytes) {
       let block = Array(bytes[start..<start + blockBytes])
@@ -41,11 +45,14 @@ struct STLReader {
       guard block[3] != userData, !isComment, block.contains(where: { $0 != 0 }) else { continue }
       text += block[16...].filter { $0 != 0x8F }
       guard block[3] == lastBlock else { continue }
-      cues.append(try reader.cue(block, text[...], number: cues.count + 1))
+      let number = cues.count + skipped.count + 1
+      do { cues.append(try reader.cue(block, text[...], number: number)) } catch { skipped.add(error) }
       text = []
     }
-    guard text.isEmpty else { throw SubtitleFailure("the STL file ends within subtitle \(cues.count + 1)") }
-    return CueList(cues: cues, hasSlowTimecode: reader.timecode.isSlow)
+    if !text.isEmpty {
+      skipped.add(SubtitleFailure("the STL file ends within subtitle \(cues.count + skipped.count + 1)"))
+    }
+    return CueList(cues: cues, skipped: skipped, hasSlowTimecode: reader.timecode.isSlow)
   }
 
   private func cue(_ block: [UInt8], _ bytes: Bytes, number: Int) throws(SubtitleFailure) -> Cue {
@@ -71,6 +78,12 @@ struct STLReader {
     }
     return Cue(
       start: timecode.milliseconds(ofFrame: start), end: timecode.milliseconds(ofFrame: end),
-      settings: isTeletext && Self.topRows.contains(block[13]) ? " line:0" : "", text: text.finish())
+      settings: placement(row: Int(block[13]), justification: block[14]).settings, text: text.finish())
+  }
+
+  private func placement(row: Int, justification: UInt8) -> CuePlacement {
+    let alignment = Self.alignments[justification] ?? .center
+    guard row > 0, rowCount >= Self.minScreenRows else { return CuePlacement(alignment: alignment) }
+    return CuePlacement(anchor: .top, alignment: alignment, y: Double(100 * row) / Double(rowCount + 1)).snappedToEdges
   }
 }

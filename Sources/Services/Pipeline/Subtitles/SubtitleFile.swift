@@ -2,7 +2,7 @@
 
 import Text
 
-/// Why a file cannot be published.
+/// Why a file or a cue cannot be published.
 public struct SubtitleFailure: Error, Equatable, CustomStringConvertible {
   public let description: String
 
@@ -25,7 +25,8 @@ struct CueList {
   /// For formats in which a few bytes can repeat much text.
   static let maxTextBytes = 2 << 20
 
-  var cues: [Cue]
+  var cues: [Cue] = []
+  var skipped = SkippedCues()
   /// Whether the times come from non-drop-frame timecode at a fractional rate.
   var hasSlowTimecode = false
 }
@@ -33,11 +34,19 @@ struct CueList {
 public struct SubtitleFile: Sendable {
   /// Tells `AlignedSubtitles` how to count the source's start timecode.
   static let slowTimecodeNote = "NOTE non-drop-frame timecode"
+  static let skippedNote = "NOTE left out "
+  /// So many zero bytes in a row have replaced a cue.
+  private static let hole = [UInt8](repeating: 0, count: 32)
   private static let maxRepairedMilliseconds = 5000
 
   public let webVTT: String
   /// The file's encoding, if it had to be guessed.
   public let guessedEncoding: String?
+  /// How many cues were left out, and why.
+  public let skippedCues: String?
+
+  /// What is stored until it is published. A last comment carries `skippedCues` to `AlignedSubtitles`.
+  public var stored: String { webVTT + (skippedCues.map { "\n\(Self.skippedNote)\($0)" } ?? "") }
 
   /// The format is recognised by the content.
   /// - Parameters:
@@ -45,22 +54,43 @@ public struct SubtitleFile: Sendable {
   ///   - encoding: the file's encoding, if the user names it.
   public init(_ bytes: [UInt8], language: String, encoding: String? = nil) throws(SubtitleFailure) {
     let isBinary = STLReader.recognises(bytes)
-    let decoded = isBinary ? nil : try Self.decode(bytes, language: language, encoding: encoding)
+    let content = Self.trimmed(bytes)
+    let decoded = isBinary ? nil : try Self.decode(content, language: language, encoding: encoding)
     var list = if let decoded { try Self.cues(in: decoded.text) } else { try STLReader.cues(bytes) }
     list.cues = list.cues.filter { !$0.text.isEmpty }.sorted { $0.start < $1.start }
+    if !isBinary, content.firstRange(of: Self.hole) != nil {
+      list.skipped.add(SubtitleFailure("a part of the file is overwritten with zero bytes, perhaps several cues"))
+    }
+    // If most cues are unreadable, the rest are probably misread.
+    if list.skipped.count > list.cues.count { throw list.skipped.reasons[0] }
     guard !list.cues.isEmpty else {
       throw SubtitleFailure("the file has no cues; it must be SubRip, WebVTT, ASS, TTML, SCC or EBU STL")
     }
+    TextDirection.addMarks(to: &list.cues)
     webVTT = Self.write(list)
+    skippedCues = list.skipped.summary
     guessedEncoding = decoded?.isGuessed == true ? decoded?.encoding : nil
+  }
+
+  /// Tools put a UTF-8 mark before text that is not all UTF-8, and pad files with zero bytes.
+  private static func trimmed(_ bytes: [UInt8]) -> [UInt8] {
+    let rest = bytes.trimmingPrefix(Line.byteOrderMark)
+    let text = rest.dropLast(rest.reversed().prefix { $0 == 0 }.count)
+    // The last character of UTF-16 or UTF-32 may end in zero bytes.
+    return Array(isWide(text) ? rest.prefix((text.count + 3) / 4 * 4) : text)
+  }
+
+  /// Whether zero bytes are as frequent as the digits of times make them in UTF-16.
+  private static func isWide(_ bytes: Bytes) -> Bool {
+    let runs = zip(bytes, bytes.dropFirst()).count { $0.0 != 0 && $0.1 == 0 }
+    return runs * 10 > bytes.count || DecodedText.isMarked(Array(bytes.prefix(4)))
   }
 
   private static func decode(_ bytes: [UInt8], language: String, encoding: String?) throws(SubtitleFailure)
     -> DecodedText
   {
-    // Tools put a UTF-8 mark before text that is not all UTF-8, and pad files with zero bytes.
-    var bytes = Array(bytes.trimmingPrefix(Line.byteOrderMark))
-    if let end = bytes.firstIndex(of: 0), bytes[end...].allSatisfy({ $0 == 0 }) { bytes.removeSubrange(end...) }
+    // Some muxers end a cue with a zero byte.
+    let bytes = isWide(bytes[...]) ? bytes : bytes.filter { $0 != 0 }
     do { return try DecodedText(bytes, encoding: encoding, language: language) } catch {
       throw SubtitleFailure(error.description)
     }
@@ -71,7 +101,7 @@ public struct SubtitleFile: Sendable {
     if SCCReader.recognises(lines) { return try SCCReader.cues(lines) }
     if TTMLReader.recognises(lines) { return try TTMLReader.cues(text) }
     let isASS = lines.contains { $0.isSection("[events]") } && lines.contains { $0.value(of: "dialogue") != nil }
-    return CueList(cues: try isASS ? ASSReader.cues(lines) : CueListReader.cues(lines))
+    return isASS ? ASSReader.cues(lines) : CueListReader.cues(lines)
   }
 
   private static func write(_ list: CueList) -> String {

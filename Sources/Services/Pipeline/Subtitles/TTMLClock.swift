@@ -37,7 +37,10 @@ struct TTMLClock {
     let trimmed = Bytes(text.utf8).trimmed.text
     guard let seconds = trimmed.contains(":") ? clockTime(trimmed) : offset(trimmed),
       (0..<Self.maxSeconds).contains(seconds)
-    else { throw SubtitleFailure("the time \"\(trimmed.prefix(40))\" is not valid at \(timecode.frameRate) fps") }
+    else {
+      throw SubtitleFailure(
+        "the time \"\(Bytes(trimmed.utf8).prefix(40).text)\" is not valid at \(timecode.frameRate) fps")
+    }
     return Int((seconds * 1000).rounded())
   }
 

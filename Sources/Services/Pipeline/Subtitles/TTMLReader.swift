@@ -9,13 +9,15 @@ struct TTMLReader {
     var begin = 0
     var end: Int?
     var style: [String: String] = [:]
-    var isAtTop = false
+    /// See `TTMLLayout.attributes`.
+    var region: [String: String] = [:]
     var isTimed = false
 
     var isHidden: Bool { style["display"] == "none" }
   }
 
-  private static let inherited = ["fontStyle", "fontWeight", "textDecoration", "space"]
+  private static let inherited = ["fontStyle", "fontWeight", "textDecoration", "textAlign", "space"]
+  private static let used = inherited + TTMLLayout.attributes + ["ruby", "display"]
   /// A style may refer to others, so deep.
   private static let maxStyleDepth = 4
   /// How often one paragraph may change. Each change writes it again.
@@ -23,6 +25,8 @@ struct TTMLReader {
   private static let rubyTags: [String: CueText.Tag] = ["container": .ruby, "text": .rubyText]
 
   private let clock: TTMLClock
+  private let layout: TTMLLayout
+  private var skipped: SkippedCues
   /// Styles and regions, by their IDs.
   private var styles: [String: [String: String]] = [:]
   private var cues: [Cue] = []
@@ -34,14 +38,10 @@ struct TTMLReader {
   }
 
   static func cues(_ text: String) throws(SubtitleFailure) -> CueList {
-    // The text is UTF-8 by now, whatever its declaration says.
-    var bytes = Bytes(text.utf8).trimmed
-    if bytes.skip("<?xml") { bytes = bytes.drop { $0 != UInt8(ascii: ">") }.dropFirst() }
-    let root: XMLElement
-    do { root = try XMLElement.root(of: Array(bytes)) } catch {
-      throw SubtitleFailure("the file is not valid XML: \(error)")
-    }
-    var reader = TTMLReader(clock: try TTMLClock(root.plainAttributes))
+    let document = try TTMLDocument(text)
+    let root = document.root
+    var reader = TTMLReader(
+      clock: try TTMLClock(root.plainAttributes), layout: TTMLLayout(root.plainAttributes), skipped: document.skipped)
     for _ in 0..<maxStyleDepth {
       for element in root.all("head/styling/style") + root.all("head/layout/region") {
         let own = element.all("style").reduce(reader.style(of: element)) { $0.merging(reader.style(of: $1)) { $1 } }
@@ -50,14 +50,14 @@ struct TTMLReader {
     }
     let scope = try reader.scope(of: root, in: Scope())
     for body in root.all("body") { try reader.read(body, in: scope) }
-    return CueList(cues: reader.cues, hasSlowTimecode: reader.clock.hasSlowTimecode)
+    return CueList(cues: reader.cues, skipped: reader.skipped, hasSlowTimecode: reader.clock.hasSlowTimecode)
   }
 
   /// Only what is used, so that a style's size is bounded.
   private func style(of element: XMLElement) -> [String: String] {
     let own = element.plainAttributes
     let named = (own["style"] ?? "").split(separator: " ").compactMap { styles[String($0)] }
-    let used = own.filter { (Self.inherited + ["ruby", "origin", "display", "displayAlign"]).contains($0.key) }
+    let used = own.filter { Self.used.contains($0.key) }
     return (named + [used]).reduce([:]) { $0.merging($1) { $1 } }
   }
 
@@ -78,36 +78,50 @@ struct TTMLReader {
     scope.style = parent.style.filter { Self.inherited.contains($0.key) }
     if let region = own["region"].flatMap({ styles[$0] }) {
       scope.style.merge(region) { first, _ in first }
-      let top = region["origin"]?.split(separator: " ").last.flatMap { $0.hasSuffix("%") ? Double($0.dropLast()) : nil }
-      scope.isAtTop = (top ?? 100) < 40 && (region["displayAlign"] ?? "before") == "before"
+      scope.region = region
     }
-    scope.style.merge(style(of: element)) { $1 }
+    let ownStyle = style(of: element)
+    scope.style.merge(ownStyle) { $1 }
+    // Many exporters put a box on the paragraph instead of its region.
+    if element.name == "p", ownStyle["origin"] != nil { scope.region.merge(ownStyle) { $1 } }
     return scope
   }
 
   private mutating func read(_ element: XMLElement, in parent: Scope) throws(SubtitleFailure) {
     let scope = try scope(of: element, in: parent)
     guard !scope.isHidden else { return }
-    guard element.name == "p" else {
-      for child in element.children where child.name == "div" || child.name == "p" { try read(child, in: scope) }
-      return
+    for child in element.children where child.name == "div" || child.name == "p" {
+      do {
+        if child.name == "p" { try read(paragraph: child, in: scope) } else { try read(child, in: scope) }
+      } catch {
+        // Some exporters give each paragraph a division of its own.
+        let isOneCue = child.name == "p" || child.children.map(\.name) == ["p"]
+        guard isOneCue, textBytes <= CueList.maxTextBytes else { throw error }
+        skipped.add(error)
+      }
     }
+  }
+
+  private mutating func read(paragraph element: XMLElement, in parent: Scope) throws(SubtitleFailure) {
+    let scope = try scope(of: element, in: parent)
+    guard !scope.isHidden else { return }
+    let subject = "subtitle \(cues.count + skipped.count + 1)"
+    let settings = layout.placement(in: scope.region, textAlign: scope.style["textAlign"]).settings
     let changes = try times(within: element, scope).filter { $0 >= scope.begin && $0 < scope.end ?? .max }
     let starts = changes.union([scope.begin]).sorted()
+    guard starts.count <= Self.maxChanges else { throw SubtitleFailure("\(subject) changes too often") }
     for (number, start) in starts.enumerated() {
       var text = CueText()
       var isAfterSpace = true
       try write(element, scope, at: start, to: &text, &isAfterSpace)
       let written = text.finish()
       guard scope.isTimed || starts.count > 1 || written.isEmpty else {
-        throw SubtitleFailure("subtitle \(cues.count + 1) has no times")
+        throw SubtitleFailure("\(subject) has no times")
       }
       let end = number + 1 < starts.count ? starts[number + 1] : scope.end ?? start
-      cues.append(Cue(start: start, end: end, settings: scope.isAtTop ? " line:0" : "", text: written))
+      cues.append(Cue(start: start, end: end, settings: settings, text: written))
       textBytes += written.utf8.count
-      guard textBytes <= CueList.maxTextBytes, starts.count <= Self.maxChanges else {
-        throw SubtitleFailure("its text changes too often, or is over 2 MiB")
-      }
+      guard textBytes <= CueList.maxTextBytes else { throw SubtitleFailure("its text is over 2 MiB") }
     }
   }
 
