@@ -15,6 +15,10 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
   do { return try webVTT(bytes) } catch { return error.description }
 }
 
+private func skipped(_ bytes: some Sequence<UInt8>) throws -> String {
+  try SubtitleFile(Array(bytes), language: "en").skippedCues ?? ""
+}
+
 @Suite struct SCCTests {
   private func file(_ lines: String...) -> String.UTF8View {
     (["Scenarist_SCC V1.0"] + lines).joined(separator: "\r\n\r\n").utf8
@@ -24,7 +28,14 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
     let words = "9420 9420 9140 9140 c8e9 91ae 91ae e3e1 e6dc 91e0 91e0 9137 9137 2080 4580 92a1 92a1 942f 942f"
     #expect(
       try cues(file("00:00:01:00\t" + words, "00:00:03:00\t942c 942c"))
-        == ["00:01.568 --> 00:03.003 line:0\nHi <i>café</i>\n♪ É"])
+        == ["00:01.568 --> 00:03.003 line:0 position:10% align:left\nHi <i>café</i>\n♪ É"])
+  }
+
+  @Test(arguments: ["00:00:02:00\t9420 c2 942f", "00:0x:02:00\t9420 c280 942f"])
+  func aDamagedLineCostsItsCaption(line: String) throws {
+    let lines = file("00:00:01:00\t9420 c180 942f", line, "00:00:03:00\t9420 4380 942f")
+    #expect(try cues(lines).map { $0.drop { $0 != "\n" } } == ["\nA", "\nC"])
+    #expect(try skipped(lines).hasPrefix("1 unreadable cue: line 5"))
   }
 
   @Test func dropFrameTimecodeKeepsUpWithTheClock() throws {
@@ -64,6 +75,15 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
   private func block(_ text: [UInt8], part: UInt8 = 0xFF, frame: UInt8 = 5, isComment: Bool = false) -> [UInt8] {
     [0, 1, 0, part, 0, 0, 0, 1, frame, 0, 0, 2, 0, 20, 2, isComment ? 1 : 0] + text
       + [UInt8](repeating: 0x8F, count: 112 - text.count)
+  }
+
+  @Test func aSubtitleKeepsItsRowBesideADamagedOne() throws {
+    var placed = block([0x42])
+    placed[13] = 12
+    placed[14] = 3
+    let file = header() + block([0x41], frame: 29) + placed
+    #expect(try cues(file) == ["00:01.200 --> 00:02.000 line:50% align:right\nB"])
+    #expect(try skipped(file).hasPrefix("1 unreadable cue: subtitle 1"))
   }
 
   @Test func textContinuesInExtensionBlocksAndCommentsAreLeftOut() throws {
@@ -116,6 +136,28 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
       "00:11.000 --> 00:12.000 line:0\nOne <i>two &amp;</i> three four\nfive", "00:13.000 --> 00:14.000\nsix",
     ]
     #expect(try cues(file(body, head: head)) == expected)
+  }
+
+  @Test(arguments: [
+    (#"origin="10% 10%" extent="80% 80%" displayAlign="after""#, ""), (#"origin="10% 80%""#, ""),
+    (#"origin="200px 200px" extent="500px 100px" textAlign="start""#, " line:40% position:20% align:left"),
+    (#"origin="10% 10%" extent="80% 80%" writingMode="tbrl""#, " vertical:rl line:0 position:10% align:start"),
+    (#"writingMode="tbrl" displayAlign="after" textAlign="center""#, " vertical:rl line:-1"),
+  ])
+  func aRegionPlacesItsParagraphs(region: String, settings: String) throws {
+    let placed = file(
+      #"<p begin="1s" end="2s" region="r">a</p>"#, root: #"tts:extent="1000px 500px""#,
+      head: #"<layout><region xml:id="r" \#(region)/></layout>"#)
+    #expect(try cues(placed) == ["00:01.000 --> 00:02.000\(settings)\na"])
+  }
+
+  @Test(arguments: [
+    "<p>b</p>", #"<p begin="soon">b</p>"#, #"<div begin="soon"><p>b</p></div>"#, #"<p begin="3s">b & <span>c</p>"#,
+  ])
+  func aDamagedParagraphCostsOnlyItself(paragraph: String) throws {
+    let damaged = file(paragraph + #"<p begin="1s" end="2s">a</p>"#)
+    #expect(try cues(damaged) == ["00:01.000 --> 00:02.000\na"])
+    #expect(try skipped(damaged).hasPrefix("1 unreadable cue: "))
   }
 
   @Test func aSpanShowsOnlyInItsOwnTime() throws {

@@ -18,7 +18,7 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
     ("a <b and c> d", "a &lt;b and c&gt; d"), ("go --> there", "go --&gt; there"), ("{really}", "{really}"),
     ("<I>a</I> < b >c", "<i>a</i> <b>c</b>"), ("<i><b>a</i>b</b>", "<i><b>a</b></i><b>b</b>"),
     ("<i>\na\nb\n</i>", "<i>a\nb</i>"), ("<font color=\"#f00\">a</font><br/>b", "a\nb"), ("<<i>a</i>", "&lt;<i>a</i>"),
-    ("{\\an8}{\\i1}a{\\i0}\\Nb", "<i>a</i>\nb"), ("C:\\New\\home", "C:\\New\\home"),
+    ("{\\an2}{\\i1}a{\\i0}\\Nb", "<i>a</i>\nb"), ("C:\\New\\home", "C:\\New\\home"),
     ("&lt; &#39;&quot; &#60; R&D", "&lt; '\" &lt; R&amp;D"), ("<script>x</script>", "&lt;script&gt;x&lt;/script&gt;"),
     ("10:30 -> 11:00", "10:30 -&gt; 11:00"), ("a\n\nb", "a\nb"), ("1984", "1984"), ("a\u{1B}b", "ab"),
     ("\u{1B}[1;32mgreen\u{1B}[0m [5m]", "green [5m]"),
@@ -92,9 +92,62 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
     "00:00:0x,000 --> 00:00:04,000", "00:00:03,000 00:00:04,000", "00:00:03:12 --> 00:00:04:00", "00:00:03,000 -->",
     "00:00:03,000 --> 00:00:04,000 Two", "O0:00:03,000 --> 00:00:04,000", "99999999999999999999:00:03,0 --> 00:04,0",
   ])
-  func aDamagedTimingIsNamed(timing: String) {
-    let failure = #expect(throws: SubtitleFailure.self) { try cues("1\n00:01,0 --> 00:02,0\nOne\n\n2\n\(timing)\nTwo") }
-    #expect(failure?.description.hasPrefix("line 6 has no valid times") == true)
+  func aDamagedTimingCostsItsCueAndIsNamed(timing: String) throws {
+    let text = "1\n00:01,0 --> 00:02,0\nOne\n\n2\n\(timing)\nLost\n\n3\n00:03,25 --> 00:04,5\nTwo"
+    #expect(try cues(text) == Self.two)
+    let file = try SubtitleFile(Array(text.utf8), language: "en")
+    let published = AlignedSubtitles(file.stored, timecode: 0, length: 9000)
+    #expect(published.skippedCues?.hasPrefix("1 unreadable cue: line 6 has no valid times") == true)
+    #expect(published.skippedCues?.contains("-->") == false)
+    #expect(published.webVTT == file.webVTT)
+  }
+
+  @Test func aFileOfMostlyDamagedCuesIsRefused() {
+    let damaged = String(repeating: "\n\n00:00:03:12 --> 00:00:04:00\nLost", count: 2)
+    let failure = #expect(throws: SubtitleFailure.self) { try cues(Self.two[0] + damaged) }
+    #expect(failure?.description.hasPrefix("line 4 has no valid times") == true)
+  }
+
+  @Test(arguments: [1, 40])
+  func zeroBytesAreIgnoredAndALongRunIsNamed(count: Int) throws {
+    let text = Self.two.joined(separator: String(repeating: "\0", count: count) + "\n\n")
+    #expect(try cues(text) == Self.two)
+    let wide: [UInt8] = text.utf8.flatMap { [$0, 0] }
+    let file = try SubtitleFile([0xFF, 0xFE] + wide, language: "en")
+    #expect(file.webVTT.hasSuffix("\nTwo\n"))
+    #expect((file.skippedCues == nil) == (count == 1))
+  }
+
+  @Test(arguments: [
+    (#"{\an8}"#, " line:0"), (#"{\a6\an1}"#, " line:0"), (#"{\an4}"#, " line:50%,center align:left"),
+    (#"{\an9\pos(96, 72)}"#, " line:25% position:25% align:right"), (#"{\an0\pos(nan,1e99)\alpha&H6}"#, ""),
+    (#"<font face="Monospace">{\an7}"#, ""),
+  ])
+  func subRipKeepsItsPosition(tags: String, settings: String) throws {
+    #expect(try cues(Self.times + tags + "a") == ["00:01.000 --> 00:02.000\(settings)\na"])
+  }
+
+  @Test(arguments: [("V4+", 8), ("V4", 6)])
+  func assIsPlacedByItsStyleAndItsCanvas(version: String, top: Int) throws {
+    let file = """
+      PlayResX: 1000
+      PlayResY: 500
+      [\(version) Styles]
+      Format: Name, Alignment
+      Style: Sign,\(top)
+      [Events]
+      Format: Start, End, Style, Text
+      Dialogue: 0:00:01.00,0:00:02.00,Sign,{\\move(200,200,0,0)}a
+      """
+    #expect(try cues(file) == ["00:01.000 --> 00:02.000 line:40% position:20%\na"])
+  }
+
+  @Test func hebrewThatStartsWithALatinWordIsMarkedOnce() throws {
+    let hebrew = "NASA שלחה אותנו לכאן.\nשלום"
+    let marked = Self.times + "\u{200F}" + hebrew
+    #expect(try cues(Self.times + hebrew) == [marked])
+    #expect(try cues(marked) == [marked])
+    #expect(try cues(Self.times + "They said שלום") == [Self.times + "They said שלום"])
   }
 
   @Test(arguments: ["", "WEBVTT\n", "{1}{25}MicroDVD", "1\n00:01,0 --> 00:02,0\n<i></i>", "PK\u{3}\u{4}\0\0a"])
@@ -109,11 +162,13 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
       Format: Layer, Start, End, Style, Text
       Dialogue: 0,0:00:03.25,0:00:04.50,Thought,Hm{\\i0\\blur2}, no{\\r} yes
       Comment: 0,0:00:01.00,0:00:02.00,Default,unseen
-      Dialogue: 0,0:00:01.00,0:00:02.00,Default,{\\p1}m 0 0 l 1 1{\\p0}{note}{\\pos(1,2)\\b1}I <3{\\b0}\\N\\Nyou {
+      Dialogue: 0,0:00:01.00,0:00:02.00,Default,{\\p1}m 0 0 l 1 1{\\p0}{note}{\\fad(1,2)\\b1}I <3{\\b0}\\N\\Nyou {
       """
     #expect(
       try cues(file) == [Self.times + "<b>I &lt;3</b>\nyou {", "00:03.250 --> 00:04.500\n<i>Hm</i>, no <i>yes</i>"])
-    #expect(throws: SubtitleFailure.self) { try cues(file + "\nDialogue: 0,soon,later,Default,Lost") }
+    let damaged = file + "\nDialogue: 0,soon,later,Default,Lost"
+    #expect(try cues(damaged) == cues(file))
+    #expect(try SubtitleFile(Array(damaged.utf8), language: "en").skippedCues?.contains("line 9 lacks") == true)
   }
 
   @Test func aLegacyEncodingIsGuessedOrNamed() throws {
