@@ -12,3 +12,8 @@ export function notice(text, {isGentle = false} = {}) {
   clearTimeout(timer)
   timer = setTimeout(() => line.classList.remove("shown"), 6000)
 }
+
+/** Hides a notice that is no longer true. @param {string} text */
+export function withdrawNotice(text) {
+  if (line.textContent === text) line.classList.remove("shown")
+}

@@ -1,6 +1,13 @@
 // Subtitles: the browser reads the cues, and we draw them, so that they stand clear of the controls and look as the viewer likes.
-import {fill, h, kept} from "../frame/dom.js"
+import {fill, h} from "../frame/dom.js"
+import {notice, withdrawNotice} from "../frame/notice.js"
+import {backOff} from "../frame/retry.js"
+import {t} from "../frame/texts.js"
 import {isCasting, onCastingChange} from "./casting.js"
+import {layOut, withSettingsAsIDs} from "./cue-layout.js"
+import {prefer, preferences} from "./preferences.js"
+
+const MAX_RETRY_SECONDS = 30
 
 export class Subtitles {
   element = h(".cues")
@@ -9,6 +16,7 @@ export class Subtitles {
   /** The chosen track, or else a forced one. */
   #shown
   #reader
+  #loading
 
   constructor(engine) {
     this.engine = engine
@@ -30,31 +38,50 @@ export class Subtitles {
     if (!this.chosen) await this.show(null)
   }
 
-  get style() { return {size: "medium", look: "shadow", ...kept.get("subtitle style")} }
+  get style() { return {size: preferences().subtitle_size ?? "medium", look: preferences().subtitle_style ?? "shadow"} }
 
-  restyle(changes) {
-    const style = {...this.style, ...changes}
-    kept.set("subtitle style", style)
-    Object.assign(this.element.dataset, style)
+  restyle({size, look} = {}) {
+    if (size) prefer({subtitle_size: size})
+    if (look) prefer({subtitle_style: look})
+    Object.assign(this.element.dataset, this.style)
   }
 
   /** Without one, what is forced in the sound's language is still shown. */
   async show(track) {
-    const {video, link, signal, tracks, sound} = this.engine
+    const {video, tracks, sound} = this.engine
     this.chosen = track
+    this.#loading?.abort()
     this.#reader?.remove()
     fill(this.element)
     const shown = track ?? tracks.subtitles.find(one => one.role === "forced-subtitle" && one.language === sound?.language)
     this.#shown = shown
     if (!shown) return this.#setMode()
-    const bytes = await link.bytes(shown.url, {signal})
-    if (shown !== this.#shown) return
-    const src = URL.createObjectURL(new Blob([bytes], {type: "text/vtt"}))
+    this.#loading = new AbortController()
+    const signal = AbortSignal.any([this.engine.signal, this.#loading.signal])
+    const file = await this.#load(shown, signal)
+    if (!file || signal.aborted) return
+    const src = URL.createObjectURL(new Blob([withSettingsAsIDs(file)], {type: "text/vtt"}))
     const reader = h("track", {src, kind: "subtitles", srclang: shown.language, onload: () => URL.revokeObjectURL(src), oncuechange: () => this.#draw()})
-    this.#reader?.remove()
     video.append(this.#reader = reader)
     this.element.lang = shown.language
     this.#setMode()
+  }
+
+  /** Retries while the failure may pass. */
+  async #load(track, signal) {
+    const retrying = t("The subtitles could not be loaded. Trying again…")
+    for (let failures = 1; !signal.aborted; failures++) {
+      try {
+        const bytes = await this.engine.link.bytes(track.url, {signal})
+        withdrawNotice(retrying)
+        return new TextDecoder().decode(bytes)
+      } catch (problem) {
+        if (signal.aborted) return
+        if (!problem.isPassing && problem.status !== 404) return notice(t("The subtitles could not be loaded."))
+        if (failures === 1) notice(retrying)
+        await backOff(failures, {retryAfter: problem.retryAfter || Math.min(failures, MAX_RETRY_SECONDS)}, signal)
+      }
+    }
   }
 
   #setMode() {
@@ -72,6 +99,8 @@ export class Subtitles {
   }
 
   #draw() {
-    fill(this.element, [...this.#reader.track.activeCues ?? []].map(cue => h("p", {dir: "auto"}, h("span", cue.getCueAsHTML()))))
+    const {videoWidth, videoHeight} = this.engine.video
+    this.element.style.setProperty("--aspect", videoWidth / videoHeight || 16 / 9)
+    fill(this.element, layOut([...this.#reader.track.activeCues ?? []], this.element.lang))
   }
 }

@@ -42,6 +42,6 @@ async function play(trailer, video, signal, fail) {
     sounds.find(sound => sound.language === language) ?? sounds.find(sound => sound.isDefault) ?? sounds[0])
   for (const track of engine.tracks.subtitles) {
     const src = URL.createObjectURL(new Blob([await link.text(track.url, signal)], {type: "text/vtt"}))
-    video.append(h("track", {src, srclang: track.language, label: track.label ?? track.language}))
+    video.append(h("track", {src, srclang: track.language, label: track.menuName ?? track.language}))
   }
 }
