@@ -6,18 +6,19 @@ from pathlib import Path
 from typing import Any
 
 from browser import browser
-from cluster import expect
+from cluster import ROOT, expect
 from peer_software import PEERS, SCRIPTS
 
 PAGES = SCRIPTS / "players"
 
 
 class PlayerFiles(http.server.SimpleHTTPRequestHandler):
-    """Serves PAGES, and the players' own files as if they were in it."""
+    """Serves PAGES, and the players' own files and Cluster/Clients as if they were in it."""
 
     def translate_path(self, path: str) -> str:
         file = Path(super().translate_path(path))
-        return str(file if file.exists() else PEERS / "players" / file.relative_to(PAGES))
+        others = [folder / file.relative_to(PAGES) for folder in (PEERS / "players", ROOT / "Cluster" / "Clients")]
+        return str(next((one for one in [file, *others] if one.exists()), file))
 
     def log_message(self, format: str, *args: Any) -> None:
         pass

@@ -3,7 +3,7 @@
 import json
 import re
 from concurrent.futures import ThreadPoolExecutor
-from urllib.parse import quote, urljoin
+from urllib.parse import urljoin
 
 import data_formats
 import fleet
@@ -215,9 +215,7 @@ def test_chromium_plays_both_new_tracks(directory):
         track(cluster, "add", title.name, "de", directory / "dub.wav")
         for player, kind in test_players.PLAYERS:
             script = test_players.NOTE_CUES + HEAR_GERMAN + test_players.SHOW_SUBTITLES[player] + CHOOSE_GERMAN[player]
-            # With HLS, Shaka Player 5.2 shows no subtitles that are chosen once the whole title is buffered.
-            source = quote(title.encoding()["manifests"][kind], safe=":/")
-            report = test_players.report_of(f"{base}/{player}.html?buffer=2&src={source}", script)
+            report = test_players.play(base, player, title.encoding()["manifests"][kind], script)
             assert report["cues"] == ["Guten Abend"] and abs(report["heard"] - 1500) < 30, json.dumps(report)
 
 
