@@ -119,7 +119,7 @@ public final class EncodingService: Service {
       BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
       BackgroundJob("publish_tracks", every: Self.roundPause) { _ in try await self.trackUpdater.round() },
       BackgroundJob("detect_markers", every: .seconds(5), isPausable: true) { round in
-        if self.worker.takesTasks { try await self.detection.run(round) }
+        try await self.detection.run(round, isWorker: self.worker.takesTasks)
       },
       BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.context.pieces.sweep() },
     ]

@@ -11,6 +11,8 @@ import World
 /// Loop-bound.
 final class DetectionJob {
   private static let retryPause = Duration.seconds(300)
+  /// How long a video waits for a series to list it.
+  private static let maxUnlistedMicroseconds: Int64 = 3_600_000_000
 
   private let context: EncodingContext
   private let fingerprinter: Fingerprinter
@@ -28,12 +30,17 @@ final class DetectionJob {
       session: context.session.strong, clock: context.world.clock)
   }
 
-  func run(_ round: JobRound) async throws {
+  /// - Parameter isWorker: whether this node encodes. The queue's owner cleans it even if it does not.
+  func run(_ round: JobRound, isWorker: Bool) async throws {
+    let ownsQueue = round.owns(Int32(0))
+    guard isWorker || ownsQueue else { return }
     guard context.detectionQueue.isEnabled, context.shelf.isWhole, !context.directory.isRestoring else { return }
     let page = try await context.detectionQueue.page(after: cursor)
     cursor = page.count < DetectionQueue.pageSize ? "" : page[page.count - 1].videoID
+    if ownsQueue { try await dropFilms(in: page) }
+    guard isWorker else { return }
     let due = page.filter { entry in
-      context.shelf.series(of: entry.videoID) != nil && (retryAt.get(entry) ?? world.clock.now) <= world.clock.now
+      isEncodedEpisode(entry.videoID) && (retryAt.get(entry) ?? world.clock.now) <= world.clock.now
     }
     let queued = Set(due.map(\.videoID))
     await round.each(due) { entry in
@@ -43,6 +50,17 @@ final class DetectionJob {
         throw error
       }
     }
+  }
+
+  private func dropFilms(in page: [DetectionQueue.Entry]) async throws {
+    let oldest = world.clock.wallMicroseconds - Self.maxUnlistedMicroseconds
+    for entry in page where entry.queuedAt < oldest && !isEncodedEpisode(entry.videoID) {
+      try await context.detectionQueue.finish(entry)
+    }
+  }
+
+  private func isEncodedEpisode(_ id: String) -> Bool {
+    context.shelf[id].map { $0.isEpisode && $0.isEncoded } ?? false
   }
 
   private func process(_ entry: DetectionQueue.Entry, among queued: Set<String>) async throws {
@@ -62,13 +80,19 @@ final class DetectionJob {
     try await context.detectionQueue.finish(entry)
   }
 
+  /// Stores a result even if a neighbour cannot be read, but then throws, so that it is tried again.
   private func detect(_ index: Int, in season: [String]) async throws {
     guard let own = try await fingerprinter.encode(of: season[index]) else {
       return try await context.detections.put(results: [], of: season[index])
     }
     var neighbours: [EpisodeFingerprint] = []
+    var failure: (any Error)?
     for other in IntroDetector.neighbours(of: index, inSeasonOf: season.count) {
-      if let encode = try await fingerprinter.encode(of: season[other]) { neighbours.append(encode.fingerprint) }
+      do {
+        if let encode = try await fingerprinter.encode(of: season[other]) { neighbours.append(encode.fingerprint) }
+      } catch {
+        failure = error
+      }
     }
     let sections = try await world.workers.run { [neighbours] in
       IntroDetector(own.fingerprint, neighbours: neighbours).sections
@@ -80,6 +104,7 @@ final class DetectionJob {
       return ListedMarker(marker: marker, state: section.isSure ? .detected : .proposed, jobID: own.jobID)
     }
     try await context.detections.put(results: results, of: season[index])
+    if let failure { throw failure }
   }
 
   static let leases = ServiceTable(

@@ -1,5 +1,5 @@
 // The videos that wait for the detection of their intro and credits. Every new encode is queued, because a series may
-// list it only later. A film's entry expires.
+// list it only later.
 
 import Base
 import Sessions
@@ -16,10 +16,14 @@ final class DetectionQueue {
   static let pageSize = 200
 
   private let session: AvailableSession
+  private let trimmer: QueueTrimmer
   private let directory: any EncodingDirectory
 
   init(session: AvailableSession, directory: any EncodingDirectory) {
     self.session = session
+    trimmer = QueueTrimmer(
+      table: "marquee.marker_queue", partition: "queue = 0", order: .text("video_id"), session: session,
+      trimsOwnStore: true)
     self.directory = directory
   }
 
@@ -51,6 +55,7 @@ final class DetectionQueue {
     let delete = SimpleStatement(
       "DELETE FROM marquee.marker_queue WHERE queue = 0 AND video_id = ?", [.text(entry.videoID)])
     _ = try await session.execute(delete, timestampMicroseconds: entry.queuedAt)
+    await trimmer.noteRemovals(from: [])
   }
 
   static let table = ServiceTable(
