@@ -67,7 +67,7 @@ def test_subtitles_are_named_retried_and_placed(directory, name, width, height):
             device.sees("The subtitles could not be loaded. Trying again")
             device.run("void (window.fetch = realFetch)")
             device.sees("NASA")
-            assert device.run("!document.querySelector('.notice.shown')")
+            assert device.run("!document.querySelector('#notice.shown')")
             SCREENSHOTS.mkdir(parents=True, exist_ok=True)
             device.screenshot(SCREENSHOTS / f"subtitles-{name}.jpg")
             shown = device.run(CUES)
