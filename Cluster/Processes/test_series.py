@@ -115,6 +115,7 @@ def test_a_dropped_season_appears_weekly_and_resumes_on_a_television(directory):
             edits_an_episode(device)
             sees_each_from_its_time(bed, device)
             begins_two(device)
+            finds_an_episode(device)
             has_no_faults(device)
         # On a slow machine the first token has expired by now.
         token = api("POST", "sessions", {"email": "ada@example.org", "password": PASSWORD})["access_token"]
@@ -213,6 +214,13 @@ def begins_two(device):
     device.sees("Hebrew")
     device.until("document.querySelector('.title-logo.loaded')")
     look(device, "series-progress", [(390, 1500), (1280, 1500)], is_live=True)
+
+
+def finds_an_episode(device):
+    device.open(f"{SITE}/browse?q=wreck")
+    device.sees("The Wreck")
+    device.sees("S1:E5 · Tides")
+    assert device.run("document.querySelector('.card a').href") == f"{SITE}/watch/tides?episode=tides-s1e5"
 
 
 def unlocks(tv):

@@ -205,7 +205,7 @@ final class Assembly {
 
   fileprivate lazy var catalog: CatalogService = {
     let catalog = CatalogService(
-      session: session, shelf: shelf, world: world, featureLevel: { [host] in host.featureLevel },
+      session: session, shelf: shelf, world: world, brand: brand, featureLevel: { [host] in host.featureLevel },
       upheavals: { [host] in host.upheavals },
       sweepSharers: { [host] in host.isInStep(for: .sharedReads) ? host.members.count : 1 },
       nodeCount: { [host] in host.members.count })

@@ -18,7 +18,8 @@ extension Command {
           OptionRule(name: "--queries", value: "FILE", help: "The queries, as NDJSON.", isRequired: true),
         ],
         notes:
-          "A title has id, title, year, cast, genres and synopsis. A query has text, and optionally limit, facets"
+          "A title has id, title, year, cast, genres, synopsis and episodes (each with id and title)."
+          + " A query has text, and optionally limit, facets"
           + " and complete (the last word is not a prefix). The first line of output describes the index. Each"
           + " further line is one query, with the microseconds of the fastest of three passes.",
         searchBench)

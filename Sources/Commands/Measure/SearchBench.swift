@@ -8,16 +8,21 @@ enum SearchBench {
 
   static func document(_ json: JSON) -> SearchDocument {
     func texts(_ key: String) -> [String] { json[key]?.array?.compactMap(\.string) ?? [] }
+    let episodes = (json["episodes"]?.array ?? []).map {
+      SearchDocument.Episode(id: $0["id"]?.string ?? "", title: $0["title"]?.string ?? "")
+    }
     return SearchDocument(
       id: json["id"]?.string ?? json["id"]?.integer.map { "\($0)" } ?? "", title: json["title"]?.string ?? "",
       people: texts("cast"), synopsis: json["synopsis"]?.string ?? "", genres: texts("genres"),
-      year: Int(json["year"]?.integer ?? 0))
+      year: Int(json["year"]?.integer ?? 0), episodes: episodes)
   }
 
   static func query(_ json: JSON) -> SearchQuery {
-    SearchQuery(
+    var query = SearchQuery(
       json["text"]?.string ?? "", isComplete: json["complete"]?.bool ?? false, limit: Int(json["limit"]?.integer ?? 10),
       countsFacets: json["facets"]?.bool ?? false)
+    query.filter.admitsEpisode = { _, _ in true }
+    return query
   }
 
   /// One line about the index, then one for each query.

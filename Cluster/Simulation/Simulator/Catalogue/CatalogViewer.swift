@@ -63,6 +63,7 @@ final class CatalogViewer {
       try probe.expect(
         card["is_available"] == .bool(model.plays(viewer, id, at: probe.now)), "a list is wrong: \(card.text)")
     }
+    if model[id].isEpisode { try search(forEpisode: id, probe) }
     try ask(probe, "suggestions", query: "&q=qua")
     try ask(probe, "homeRow", "continue_watching")
     for operation in ["firstPicks", "myList", "ratings", "history"] { try ask(probe, operation) }
@@ -78,6 +79,23 @@ final class CatalogViewer {
       ask(probe, "titlePreview", title), "the preview of \(name)", isGranted: model.plays(viewer, title, at: probe.now))
     try probe.expect(
       ask(probe, "trailer", title), "the trailer of \(name)", isGranted: probe.hasTrailer(title, for: viewer))
+  }
+
+  /// An episode's ID is also a word of its name.
+  private func search(forEpisode id: String, _ probe: CatalogProbe) throws {
+    let model = probe.model
+    let page = try ask(probe, "searchTitles", query: "&q=\(id)&facets=true").json
+    let found = (page["titles"]?.array ?? []).map { hit -> [JSON?] in
+      [hit["video_id"], hit["matched_episode"]?["episode_id"], hit["matched_episode"]?["is_available"]]
+    }
+    var expected: [[JSON?]] = []
+    if let series = model.series(of: id), model.admits(viewer, id, at: probe.now) {
+      expected = [[.string(series), .string(id), .bool(model.plays(viewer, id, at: probe.now))]]
+    }
+    let total = page["facets"]?["total"]?.integer
+    try probe.expect(
+      found == expected && total == Int64(expected.count) && page["did_you_mean"] == nil,
+      "a search for \(probe.described(id)) answers \(page.text)")
   }
 
   /// - Returns: the episode that the page says Play would start.

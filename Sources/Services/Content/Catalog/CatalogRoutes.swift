@@ -68,7 +68,7 @@ extension CatalogService: Service {
       Route(
         .get, "/api/v1/titles", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "searchTitles",
-        summary: "Searches titles and people, allowing typos and partial words. Without q, lists titles by popularity.",
+        summary: "Searches titles, people, genres, synopses and episode names. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
         answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
         result: .response(SearchPage.self)

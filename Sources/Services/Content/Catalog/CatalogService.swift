@@ -3,6 +3,7 @@
 
 import Access
 import Base
+import Branding
 import Search
 import Sessions
 import Titles
@@ -28,13 +29,14 @@ public final class CatalogService: TitleSource {
   let index: CatalogIndex
   let shelf: Shelf
   let world: World
+  private var genres: GenreLanguages
 
   /// - Parameters:
   ///   - upheavals: a number that changes whenever rows may have come or gone without a write that this node was told
   ///     of: it has handed over hints, or the schema has changed.
   ///   - sweepSharers: how many nodes share their sweeps (`SweepSchedule`); 1 if this node cannot.
   public init(
-    session: AvailableSession, shelf: Shelf, world: World, featureLevel: @escaping () -> FeatureLevel,
+    session: AvailableSession, shelf: Shelf, world: World, brand: Brand, featureLevel: @escaping () -> FeatureLevel,
     upheavals: @escaping () -> UInt64, sweepSharers: @escaping () -> Int = { 1 },
     nodeCount: @escaping () -> Int = { 1 }
   ) {
@@ -45,6 +47,7 @@ public final class CatalogService: TitleSource {
       store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers, nodeCount: nodeCount)
     self.shelf = shelf
     self.world = world
+    genres = GenreLanguages(brand: brand)
   }
 
   public var jobs: [BackgroundJob] {
@@ -77,8 +80,9 @@ public final class CatalogService: TitleSource {
     let limit = query.limit
     // One more tells whether there is another page.
     query.limit += 1
-    let found = index.search.index.search(query)
     let language = try request.profile.language
+    query.genreTranslations = genres.translations(in: language, for: request.head)
+    let found = index.search.index.search(query)
     let viewer = try shelf.viewer(of: request)
     var writer = ByteWriter(reserving: 256 * query.limit)
     writer.append(#"{"titles":["# as StaticString)
@@ -97,8 +101,10 @@ public final class CatalogService: TitleSource {
     var filter = SearchFilter()
     let maturity = Maturity(level: try request.profile.maturityLevel)
     if maturity < .adult { filter.maxMaturity = UInt8(maturity.rawValue) }
-    filter.availability = index.search.availability(
-      for: try shelf.viewer(of: request), isAvailable: try request.query.optional("available")?.boolean())
+    let viewer = try shelf.viewer(of: request)
+    let isAvailable = try request.query.optional("available")?.boolean()
+    filter.availability = index.search.availability(for: viewer, isAvailable: isAvailable)
+    filter.admitsEpisode = index.search.episodeCheck(for: viewer, mustBePlayable: isAvailable == true)
     filter.ids = (try request.query.optional("person")?.text()).map {
       shelf.titles(with: $0).map { shelf.slots[$0].id }
     }
@@ -119,6 +125,10 @@ public final class CatalogService: TitleSource {
     }
     writer.append(card.facts)
     add(#","is_available":"#, .bool(shelf.isAvailable(number, to: viewer)))
+    if let episode = hit.episodeID.flatMap(card.title.episode) {
+      let isAvailable = shelf.decision(on: episode.id, for: viewer).isPlayable
+      add(#","matched_episode":"#, SearchPage.MatchedEpisode(episode: episode, isAvailable: isAvailable).json)
+    }
     writer.append(#","highlights":["# as StaticString)
     for (index, range) in hit.highlights.enumerated() {
       add(index == 0 ? #"{"start":"# : #",{"start":"#, .integer(Int64(range.lowerBound)))

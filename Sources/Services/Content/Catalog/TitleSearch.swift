@@ -97,6 +97,16 @@ final class TitleSearch {
     masks.set(audience, mask)
     return mask
   }
+
+  /// Asked at each search, so that a release or a licence needs no reindexing.
+  func episodeCheck(for viewer: Viewer, mustBePlayable: Bool) -> SearchFilter.EpisodeCheck {
+    { [shelf, now = world.clock.wallMilliseconds] episode, series in
+      // The index can be a moment behind the shelf.
+      guard shelf.series(of: episode) == series else { return false }
+      let decision = shelf.decision(on: episode, for: viewer, at: now)
+      return mustBePlayable ? decision.isPlayable : decision.isReleased
+    }
+  }
 }
 
 extension SearchDocument {
@@ -111,7 +121,8 @@ extension SearchDocument {
       // Its other names are found as people's are.
       people: title.people + title.translations.values.map(\.title).sorted(), synopsis: title.synopsis ?? "",
       genres: title.genres, languages: title.translations.keys.sorted(), year: Int(title.year ?? 0),
-      kind: title.isSeries ? .series : .movie, maturity: UInt8(mildest.rawValue), popularity: told + (1 - told) * played
-    )
+      kind: title.isSeries ? .series : .movie, maturity: UInt8(mildest.rawValue),
+      popularity: told + (1 - told) * played,
+      episodes: title.episodes.map { Episode(id: $0.id, title: $0.title) })
   }
 }

@@ -15,6 +15,7 @@ struct SearchPage: APIObject {
     var year: Int?
     var poster = ""
     var isAvailable = false
+    var matchedEpisode: MatchedEpisode?
     var highlights: [Highlight] = []
 
     mutating func list(_ field: inout APIFields) {
@@ -25,7 +26,19 @@ struct SearchPage: APIObject {
       field("release_year", &year)
       field("poster", &poster, "The poster's URL.")
       field("is_available", &isAvailable, "Whether the title can be played yet.")
+      field("matched_episode", &matchedEpisode, "Set if the series was found by this episode's name.")
       field("highlights", &highlights, "The parts of the title that match the query, as UTF-8 byte offsets.")
+    }
+  }
+
+  struct MatchedEpisode: APIObject {
+    static var blank: Self { Self() }
+    var episode = Title.Episode.blank
+    var isAvailable = false
+
+    mutating func list(_ field: inout APIFields) {
+      episode.list(&field)
+      field("is_available", &isAvailable, "Whether this profile may play it now.")
     }
   }
 

@@ -30,10 +30,10 @@ struct Correction {
   }
 
   private static func isKnown(_ word: QueryWord, in segments: [LiveSegment]) -> Bool {
-    segments.contains { live in
-      [live.segment.names.words, live.segment.synopses.words].contains {
-        word.isPrefix ? !$0.range(prefix: word.text).isEmpty : $0.index(of: word.text) != nil
-      }
+    var typed = word
+    typed.numeral = nil
+    return segments.contains { live in
+      !live.segment.alternatives(for: typed, reach: .anywhere, similar: []).runs.isEmpty
     }
   }
 

@@ -14,6 +14,10 @@ public enum SearchLimits {
   static let maxTitleScalars = 500
   /// Words of a document; what follows is not found.
   static let maxDocumentWords = 20_000
+  /// Episodes of a series; later ones are not found.
+  static let maxEpisodes = 2_000
+  /// Bytes of an episode's or a genre's name that are indexed.
+  static let maxShortNameBytes = 128
   /// Bytes of a word; longer ones are cut, in queries as in documents.
   static let maxWordBytes = 48
   /// Documents of one segment: their numbers there have 16 bits.

@@ -35,6 +35,13 @@ struct Matches {
     }
   }
 
+  /// For each document of the segment, whether it matches.
+  func flags(below end: Int) -> [Bool] {
+    var flags = [Bool](repeating: false, count: end)
+    for document in documents { flags[Int(document)] = true }
+    return flags
+  }
+
   /// Takes documents that were found without any postings.
   mutating func take(_ documents: [UInt16], of segment: SearchSegment) {
     reserve(segment.count)

@@ -9,6 +9,11 @@ struct QueryWord: Equatable {
   var isQuoted = false
   /// The same number written the other way: "ii" for "2".
   var numeral: [UInt8]?
+  /// The keys of the genres that it names in the viewer's language.
+  var translatedGenres: [[UInt8]] = []
+
+  /// A shorter prefix would match much of the catalogue.
+  var mayStartGenre: Bool { isPrefix && text.count >= 4 }
 }
 
 struct QueryWords {
@@ -35,6 +40,7 @@ struct QueryWords {
     for (index, part) in parts.enumerated() {
       add(part, isQuoted: index % 2 == 1, isOpen: index == parts.count - 1 && !query.isComplete)
     }
+    for index in words.indices { words[index].translatedGenres = query.genreTranslations.genres(namedBy: words[index]) }
     key = Tokenizer.key(String(decoding: text, as: UTF8.self))
   }
 

@@ -44,6 +44,15 @@ enum Ranking {
     return max(1, Int32(256 * logf(1 + (Float(total) - count + 0.5) / (count + 0.5))))
   }
 
+  /// The impact of a genre's word: above a synopsis', and the same for all titles, so that popularity orders them.
+  static let genreImpact: UInt8 = 160
+  /// How many series that match by an episode precede the matches by genre or synopsis. The others follow those, since
+  /// most series have a "Pilot" or an "Episode 1".
+  static let leadingEpisodes = 3
+
+  /// The shortest name first, then the most popular series.
+  static func episodeScore(nameBytes: Int, popularity: UInt8) -> Int32 { Int32(popularity) - Int32(nameBytes) * 256 }
+
   // What else a document gets, in 255ths of the most that all words of the query can give.
 
   /// Its title is the query.

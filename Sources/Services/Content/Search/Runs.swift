@@ -2,24 +2,28 @@
 
 /// How far a search goes for each word. It goes further while results are missing, and what is found nearer comes
 /// first.
-enum Reach {
+enum Reach: CaseIterable {
   /// Every word stands in the title or among the people.
   case names
   /// The whole title is the query but for one letter.
   case alike
-  /// Every word stands somewhere.
+  /// The best few of `episodes`.
+  case leadingEpisodes
+  /// Every word is in the names, the genres or the synopsis.
   case anywhere
+  /// Every word is in one episode's name, or in its series' title.
+  case episodes
   /// Every word or one that is spelt like it.
   case similar
   /// Some of the words.
   case some
 
-  var allowsEdits: Bool { self != .names && self != .anywhere }
+  var allowsEdits: Bool { self == .alike || self == .similar || self == .some }
 }
 
 /// Postings that stand for a word of the query.
 struct Run {
-  enum Part { case names, synopses }
+  enum Part { case names, synopses, genres, episodes }
   var part: Part
   var range: Range<Int>
   /// In 256ths: less where the word is not the query's own.
@@ -50,13 +54,21 @@ struct Alternatives {
 }
 
 extension SearchSegment {
-  func postings(_ part: Run.Part) -> Postings { part == .names ? names : synopses }
+  func postings(_ part: Run.Part) -> Postings {
+    switch part {
+    case .names: names
+    case .synopses: synopses
+    case .genres: genreWords
+    case .episodes: episodes.postings
+    }
+  }
 
   /// `similar` are words that may have been meant by it.
   func alternatives(for word: QueryWord, reach: Reach, similar: [SimilarWord]) -> Alternatives {
     var found = Alternatives()
     add(word, in: .names, to: &found)
     if reach != .names { add(word, in: .synopses, to: &found) }
+    if reach != .names, !word.isQuoted { addGenres(of: word, to: &found) }
     if let index = word.numeral.flatMap(names.words.index) {
       let range = names.range(words: index..<index + 1)
       found.add(Run(part: .names, range: range, weight: Ranking.numeralWeight, isOfWord: false))
@@ -66,6 +78,23 @@ extension SearchSegment {
       found.add(Run(part: .names, range: range, weight: Ranking.similarWeight(edits: one.edits), isOfWord: false))
     }
     return found
+  }
+
+  func episodeAlternatives(for word: QueryWord) -> Alternatives {
+    var found = Alternatives()
+    add(word, in: .episodes, to: &found)
+    return found
+  }
+
+  private func addGenres(of word: QueryWord, to found: inout Alternatives) {
+    func add(_ words: Range<Int>) {
+      found.add(Run(part: .genres, range: genreWords.range(words: words), isSorted: words.count == 1, isOfWord: false))
+    }
+    func add(key: [UInt8]) {
+      if let index = genreWords.words.index(of: key) { add(index..<index + 1) }
+    }
+    if word.mayStartGenre { add(genreWords.words.range(prefix: word.text)) } else { add(key: word.text) }
+    for key in word.translatedGenres { add(key: key) }
   }
 
   private func add(_ word: QueryWord, in part: Run.Part, to found: inout Alternatives) {

@@ -2,6 +2,16 @@
 public struct SearchDocument: Equatable, Sendable {
   public enum Kind: UInt8, Hashable, Sendable { case movie, series }
 
+  public struct Episode: Equatable, Sendable {
+    public var id: String
+    public var title: String
+
+    public init(id: String, title: String) {
+      self.id = id
+      self.title = title
+    }
+  }
+
   public var id: String
   public var title: String
   /// Names of cast and crew.
@@ -17,10 +27,13 @@ public struct SearchDocument: Equatable, Sendable {
   public var maturity: UInt8
   /// 0...1, where 1 is the most watched title. It breaks ties and a little more.
   public var popularity: Double
+  /// In any state: `SearchFilter.admitsEpisode` decides which are found.
+  public var episodes: [Episode]
 
   public init(
     id: String, title: String, people: [String] = [], synopsis: String = "", genres: [String] = [],
-    languages: [String] = [], year: Int = 0, kind: Kind = .movie, maturity: UInt8 = 0, popularity: Double = 0
+    languages: [String] = [], year: Int = 0, kind: Kind = .movie, maturity: UInt8 = 0, popularity: Double = 0,
+    episodes: [Episode] = []
   ) {
     self.id = id
     self.title = title
@@ -32,6 +45,7 @@ public struct SearchDocument: Equatable, Sendable {
     self.kind = kind
     self.maturity = maturity
     self.popularity = popularity
+    self.episodes = episodes
   }
 }
 

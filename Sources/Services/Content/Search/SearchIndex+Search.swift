@@ -33,7 +33,8 @@ extension SearchIndex {
     let title = segment.titles.string(Int(found.document))
     return SearchHit(
       id: segment.ids.string(Int(found.document)), title: title,
-      highlights: Highlights.ranges(of: words, in: title, allowsEdits: found.reach.allowsEdits))
+      highlights: Highlights.ranges(of: words, in: title, allowsEdits: found.reach.allowsEdits),
+      episodeID: found.episode.map(segment.episodes.ids.string))
   }
 }
 

@@ -10,6 +10,7 @@ public struct SearchQuery {
   public var limit: Int
   /// Whether to count all that match, by genre, decade and kind.
   public var countsFacets: Bool
+  public var genreTranslations = GenreTranslations()
 
   public init(
     _ text: String, isComplete: Bool = false, filter: SearchFilter = SearchFilter(), offset: Int = 0, limit: Int = 10,
@@ -26,6 +27,8 @@ public struct SearchQuery {
 
 /// What a result must be besides. What is not set admits all.
 public struct SearchFilter {
+  public typealias EpisodeCheck = (_ episodeID: String, _ seriesID: String) -> Bool
+
   /// The most grown up that may be shown.
   public var maxMaturity: UInt8 = .max
   public var genre: String?
@@ -37,6 +40,8 @@ public struct SearchFilter {
 
   /// These documents alone, such as a person's films.
   public var ids: [String]?
+  /// Whether an episode's name may match. Unlike the other conditions, nil admits none.
+  public var admitsEpisode: EpisodeCheck?
 
   public init() {}
 }

@@ -16,6 +16,8 @@ public struct SearchHit: Equatable, Sendable {
   public var title: String
   /// Where words of the query stand in the title, in bytes of its UTF-8.
   public var highlights: [Range<Int>]
+  /// Set if the title was found by this episode's name.
+  public var episodeID: String?
 }
 
 /// How many of the matching titles have what. A title counts for each of its genres.

@@ -14,6 +14,8 @@ struct SearchRun {
   private(set) var correction: Correction?
   /// The nearest reach that has found anything.
   private(set) var nearest: Reach?
+  /// The series that match by an episode.
+  private var episodeHits: [Found] = []
 
   init(_ query: SearchQuery, words: QueryWords, segments: [LiveSegment], matches: consuming Matches) {
     self.query = query
@@ -35,14 +37,15 @@ struct SearchRun {
     guard !words.words.isEmpty else { return }
     // What stands in quotes is meant as it is.
     let isExact = words.words.allSatisfy(\.isQuoted)
-    for reach in isExact ? [Reach.names, .anywhere] : [.names, .alike, .anywhere, .similar, .some] {
+    for reach in Reach.allCases where !(isExact && reach.allowsEdits) {
       if reach == .alike, !found.isEmpty || words.words.count == 1 { continue }
       if reach == .similar {
         guard mayBeMisspelt else { continue }
         correct()
       }
       if reach == .some, !found.isEmpty || words.words.count == 1 { break }
-      search(reach)
+      if reach == .leadingEpisodes || reach == .episodes { takeEpisodes(reach) } else { search(reach) }
+      if nearest == nil, !found.isEmpty { nearest = reach }
       if found.count >= wanted, facets != nil || !query.countsFacets { break }
       if matches.isCut { break }
     }
@@ -82,7 +85,7 @@ struct SearchRun {
       Ranking.worth(alternatives.reduce(0) { $0 + $1[word].count }, of: total)
     }
     let most = worths.reduce(0) { $0 + Int($1) }  // times 255 is what all words give at most
-    let before = Set(found.map { $0.segment << 16 | Int($0.document) })
+    let before = foundKeys
     var selection = Selection(limit: wanted - found.count, segments: segments)
     var counted = SearchFacets()
     for index in segments.indices {
@@ -91,10 +94,56 @@ struct SearchRun {
         counted.add(matches.documents, of: segments[index].segment)
       }
       select(in: index, reach: reach, most: most, before: before, into: &selection)
+      if query.countsFacets, reach == .anywhere { countEpisodes(in: index, into: &counted) }
     }
     found += selection.finish()
-    if nearest == nil, !found.isEmpty { nearest = reach }
     if query.countsFacets, facets == nil, counted.total > 0 { facets = counted }
+  }
+
+  private var foundKeys: Set<Int> { Set(found.map { $0.segment << 16 | Int($0.document) }) }
+
+  private mutating func takeEpisodes(_ reach: Reach) {
+    var limit = wanted - found.count
+    guard limit > 0 else { return }
+    if reach == .leadingEpisodes {
+      limit = min(limit, Ranking.leadingEpisodes)
+      for place in segments.indices { findEpisodes(in: place) }
+    }
+    guard !episodeHits.isEmpty else { return }
+    let before = foundKeys
+    var selection = Selection(limit: limit, segments: segments)
+    for hit in episodeHits where !before.contains(hit.segment << 16 | Int(hit.document)) {
+      if reach == .episodes || mayLead(hit) { selection.offer(hit) }
+    }
+    found += selection.finish()
+  }
+
+  /// One word of a longer name says no more than a genre or a synopsis does.
+  private func mayLead(_ hit: Found) -> Bool {
+    words.words.count > 1 || hit.episode.map(segments[hit.segment].segment.episodes.keys.length) == words.key.count
+  }
+
+  private mutating func findEpisodes(in place: Int) {
+    let segment = segments[place].segment
+    guard let search = EpisodeSearch(words, filter: query.filter, in: segment) else { return }
+    let filter = filters[place]
+    for match in search.find(using: &matches, among: filter.admits) {
+      let score = Ranking.episodeScore(
+        nameBytes: segment.episodes.keys.length(match.episode),
+        popularity: segment.facts[Int(match.document)].popularity)
+      episodeHits.append(
+        Found(score: score, segment: place, document: match.document, reach: .episodes, episode: match.episode))
+    }
+  }
+
+  /// Counts the series that match by an episode and are not in `matches`.
+  private mutating func countEpisodes(in place: Int, into counts: inout SearchFacets) {
+    let segment = segments[place].segment
+    guard let search = EpisodeSearch(words, filter: query.filter, in: segment) else { return }
+    let isCounted = matches.flags(below: segment.count)
+    let filter = filters[place]
+    let series = search.find(using: &matches) { !isCounted[$0] && filter.admits($0) }.map(\.document)
+    if !series.isEmpty { counts.add(series[...], of: segment) }
   }
 
   /// Whether the filter is asked about all documents that match, not only those that may be among the best.

@@ -22,6 +22,7 @@ private struct SegmentBuilder {
   var parts = SearchSegment.Parts()
   var genres = LabelsBuilder()
   var languages = LabelsBuilder()
+  var episodes = EpisodeNamesBuilder()
   var numbers = WordNumbers()
   /// Every occurrence in the order of the text: its word and its place.
   var words: [UInt32] = []
@@ -41,6 +42,7 @@ private struct SegmentBuilder {
     parts.facts.append(Facts(document))
     genres.append(document.genres)
     languages.append(document.languages)
+    episodes.append(document)
     var length = Ranking.Counts()
     // A position stays free between fields and between people, so that no phrase spans them.
     var position = 0
@@ -99,6 +101,7 @@ private struct SegmentBuilder {
     parts.synopses = synopses.finish()
     parts.genres = genres.finish()
     parts.languages = languages.finish()
+    parts.episodes = episodes.finish()
     parts.ids.trim()
     parts.titles.trim()
     return parts

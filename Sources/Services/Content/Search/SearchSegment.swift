@@ -12,6 +12,8 @@ public final class SearchSegment: Sendable {
   let names: Postings
   /// Words that stand in its synopsis alone.
   let synopses: Postings
+  let genreWords: Postings
+  let episodes: EpisodeNames
   let order: TitleOrder
   /// What the words of `names` are spelt with (`Spelling.letters`).
   let letters: [UInt32]
@@ -24,6 +26,8 @@ public final class SearchSegment: Sendable {
     languages = parts.languages
     names = parts.names
     synopses = parts.synopses
+    genreWords = Postings(genres: parts.genres)
+    episodes = parts.episodes
     order = TitleOrder(parts.titles)
     let words = parts.names.words
     letters = (0..<words.count).map { Spelling.letters(words[$0]) }
@@ -38,13 +42,16 @@ public final class SearchSegment: Sendable {
     var languages = Labels()
     var names = Postings()
     var synopses = Postings()
+    var episodes = EpisodeNames()
   }
 
   var count: Int { ids.count }
 
   /// What it takes in memory.
   public var byteCount: Int {
-    ids.byteCount + titles.byteCount + facts.count * MemoryLayout<Facts>.stride + genres.byteCount
+    let ofTitles =
+      ids.byteCount + titles.byteCount + facts.count * MemoryLayout<Facts>.stride + genres.byteCount
       + languages.byteCount + names.byteCount + synopses.byteCount + order.byteCount + letters.count * 4
+    return ofTitles + genreWords.byteCount + episodes.byteCount
   }
 }

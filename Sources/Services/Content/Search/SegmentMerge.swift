@@ -21,6 +21,7 @@ public struct SegmentMerge: Sendable {
       parts.ids.append(segment.ids[document])
       parts.titles.append(segment.titles[document])
       parts.facts.append(segment.facts[document])
+      parts.episodes.append(document, of: segment.episodes)
       genres.append(segment.genres.names(at: document))
       languages.append(segment.languages.names(at: document))
     }
@@ -30,6 +31,7 @@ public struct SegmentMerge: Sendable {
     parts.languages = languages.finish()
     parts.names = PostingsMerge(sources.map(\.segment.names), numbers: numbers).run()
     parts.synopses = PostingsMerge(sources.map(\.segment.synopses), numbers: numbers).run()
+    parts.episodes.finish(with: PostingsMerge(sources.map(\.segment.episodes.postings), numbers: numbers).run())
     return SearchSegment(parts)
   }
 

@@ -5,6 +5,8 @@ struct Found {
   var segment: Int
   var document: UInt16
   var reach: Reach
+  /// The matching episode's number in the segment's `EpisodeNames`.
+  var episode: Int?
 }
 
 /// The best of many: a heap with the worst of them on top. Equal ones stand in the order of their ids, so that pages

@@ -148,6 +148,17 @@ struct Tokenizer {
 }
 
 extension Tokenizer {
+  /// The words by which an episode or a genre is found.
+  static func words(ofShortName name: String) -> [[UInt8]] {
+    var tokens = Tokenizer(name.utf8.prefix(SearchLimits.maxShortNameBytes))
+    var words: [[UInt8]] = []
+    while tokens.next() {
+      words.append(tokens.word)
+      if let short = tokens.shortName { words.append(Array(short)) }
+    }
+    return words
+  }
+
   /// A text's words with a space between them: by it titles are sorted, and are equal.
   static func key(_ text: String) -> [UInt8] {
     var tokens = Tokenizer(text)

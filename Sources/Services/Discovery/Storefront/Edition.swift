@@ -65,7 +65,7 @@ final class Edition {
     switch heading {
     case .popular: t("Popular on {service}")
     case .newReleases: t("New Releases")
-    case .genre(let name): TitleView.genre(name, t)
+    case .genre(let name): t.genre(name)
     case .collection(let name): name
     }
   }

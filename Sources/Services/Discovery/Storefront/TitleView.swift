@@ -54,7 +54,7 @@ struct TitleView {
   func rating(in country: String?) -> String? { country.flatMap { title.ratings[$0] } ?? title.rating }
 
   func facts(in country: String?) -> Markup {
-    let genres = title.genres.prefix(3).map { Self.genre($0, t) }.joined(separator: " · ")
+    let genres = title.genres.prefix(3).map(t.genre).joined(separator: " · ")
     let facts = [title.year.map { "\($0)" }, extent, genres.isEmpty ? nil : genres].compactMap(\.self)
     let items: [Markup] = facts.map { "<span><bdi>\($0)</bdi></span>" }
     let rating: Markup? = rating(in: country).map { #"<span class="rating">\#($0)</span>"# }
@@ -68,23 +68,5 @@ struct TitleView {
     guard let milliseconds = title.durationMilliseconds else { return nil }
     let minutes = max(1, (milliseconds / 30_000 + 1) / 2)
     return minutes < 60 ? t("{0} min", "\(minutes)") : t("{0} h {1} min", "\(minutes / 60)", "\(minutes % 60)")
-  }
-
-  /// Genres are editors' words. The usual ones have translations.
-  static func genre(_ name: String, _ t: Translator) -> String {
-    switch name {
-    case "Adventure": t("Adventure")
-    case "Animated": t("Animated")
-    case "Biography": t("Biography")
-    case "Comedy": t("Comedy")
-    case "Crime": t("Crime")
-    case "Documentary": t("Documentary")
-    case "Family": t("Family")
-    case "Historical": t("Historical")
-    case "Romance": t("Romance")
-    case "Science Fiction": t("Science Fiction")
-    case "War": t("War")
-    default: name
-    }
   }
 }

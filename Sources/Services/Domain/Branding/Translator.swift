@@ -23,6 +23,18 @@ public struct Translator: Sendable {
   /// For the `html` element.
   public var htmlAttributes: String { "lang=\"\(language)\"" + (isRightToLeft ? " dir=\"rtl\"" : "") }
 
+  /// The usual genres' translations, by their English names. Editors may use any others.
+  public var genres: [String: String] {
+    let t = self
+    return [
+      "Adventure": t("Adventure"), "Animated": t("Animated"), "Biography": t("Biography"), "Comedy": t("Comedy"),
+      "Crime": t("Crime"), "Documentary": t("Documentary"), "Family": t("Family"), "Historical": t("Historical"),
+      "Romance": t("Romance"), "Science Fiction": t("Science Fiction"), "War": t("War"),
+    ]
+  }
+
+  public func genre(_ name: String) -> String { genres[name] ?? name }
+
   /// Fills in `{service}`, `{0}`, `{1}` and so on. The result is plain text.
   public func callAsFunction(_ english: String, _ values: String...) -> String {
     TextTemplate(texts[english] ?? english).filled { name in

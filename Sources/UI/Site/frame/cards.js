@@ -24,10 +24,10 @@ export function watchPath(id, episode, isDownload = false) {
 }
 
 /** `video` is a card of the API's. One with progress is wide, and plays at once. */
-export function card(video, {words = said(video.title), action} = {}) {
+export function card(video, {words = said(video.title), action, href} = {}) {
   const isBegun = video.progress_percent !== undefined
   const width = Math.max(160, innerWidth / 9)
-  const link = h("a", {href: isBegun && video.is_available ? watchPath(video.id) : path`/title/${video.id}`},
+  const link = h("a", {href: href || (isBegun && video.is_available ? watchPath(video.id) : path`/title/${video.id}`)},
     h("span.art", isBegun ? artwork(video.id, ["thumbnail", "poster"], 2 * width) : artwork(video.id, ["poster"], width),
       video.rank && h("span.rank", {"aria-hidden": "true"}, video.rank),
       isBegun && [h("span.disc", icon("play")), h("span.progress", {"--done": `${video.progress_percent}%`})]),

@@ -1,6 +1,6 @@
 // Browsing and searching are one page: words and filters stand in its address.
 import {askFor, query as queryOf} from "../frame/api.js"
-import {card, listOr} from "../frame/cards.js"
+import {card, listOr, watchPath} from "../frame/cards.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {failure, state} from "../frame/problems.js"
 import {genre, number, t} from "../frame/texts.js"
@@ -39,7 +39,7 @@ export async function browse({query, signal}) {
   }
 
   const input = h("input", {
-    type: "search", value: wish.q, maxlength: 80, dir: "auto", placeholder: t("Titles, people, stories"), "aria-label": t("Search"),
+    type: "search", value: wish.q, maxlength: 80, dir: "auto", placeholder: t("Titles, episodes, people, genres"), "aria-label": t("Search"),
     autofocus: isSearch,
     oninput() {
       clearTimeout(timer)
@@ -76,10 +76,19 @@ function correction({did_you_mean: meant}, named, set) {
 
 function grid(found, wish, set) {
   const clear = () => set(Object.fromEntries(Object.keys(wish).map(name => [name, null])))
-  const page = ({titles, next_cursor}) => ({items: titles.map(one => card({...one, id: one.video_id}, {words: marked(one)})), cursor: next_cursor})
+  const page = ({titles, next_cursor}) => ({items: titles.map(hitCard), cursor: next_cursor})
   const nothing = state("search", wish.q ? t("Nothing matches that") : t("Nothing of this kind yet"), wish.q && h("p", t("Try other words, or fewer filters.")),
     h("button.button", {onclick: clear}, t("Show everything")))
   return listOr(nothing, h("ul.grid"), page(found), async cursor => page(await search(wish, {cursor})))
+}
+
+/** A series that was found by an episode's name shows that episode, and plays it. */
+function hitCard(hit) {
+  const {video_id: id, matched_episode: found} = hit
+  if (!found) return card({...hit, id}, {words: marked(hit)})
+  const {is_available} = found, title = hit.local_title ?? hit.title
+  return card({id, title, is_available, episode: `S${found.season_number}:E${found.episode_number} · ${title}`},
+    {words: said(found.title), href: is_available && watchPath(id, found.episode_id)})
 }
 
 /** Highlights count bytes of UTF-8. */

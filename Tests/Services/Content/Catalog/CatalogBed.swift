@@ -1,6 +1,7 @@
 // The catalogue over the query engine and the operators' schema.
 
 import Base
+import Branding
 import HTTP
 import Query
 import ServicesSchema
@@ -37,7 +38,7 @@ final class CatalogBed {
     var written: () -> UInt64 = { 0 }
     service = CatalogService(
       session: AvailableSession(session: session, clock: loop.clock), shelf: Shelf(clock: loop.clock),
-      world: loop.world, featureLevel: { featureLevel }, upheavals: { written() }, nodeCount: { nodes })
+      world: loop.world, brand: Brand(), featureLevel: { featureLevel }, upheavals: { written() }, nodeCount: { nodes })
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     set(level: "adult")
     written = { [unowned self] in upheavals }
