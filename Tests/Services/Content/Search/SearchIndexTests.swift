@@ -22,7 +22,7 @@ private func document(_ id: Int, _ random: inout SeededGenerator) -> SearchDocum
 
 /// All the words of a document, by the definition of what is found.
 private func words(_ document: SearchDocument) -> Set<String> {
-  let texts = [document.title, document.synopsis, "\(document.year)"] + document.people
+  let texts = [document.title, document.synopsis, "\(document.year)"] + document.people + document.genres
   return Set(texts.flatMap { $0.split(separator: " ").map(String.init) })
 }
 
