@@ -105,7 +105,7 @@ def rank(answer, one, titles):
 def summary(asked, answers, titles):
     """For each kind p50 and p99 in milliseconds, and how often the title came first or among the first ten."""
     figures = {}
-    for kind in BARS:
+    for kind in dict.fromkeys(one["kind"] for one in asked):
         pairs = [(one, answer) for one, answer in zip(asked, answers) if one["kind"] == kind]
         times = sorted(answer["us"] / 1000 for _, answer in pairs)
         ranks = [rank(answer, one, titles) for one, answer in pairs]
