@@ -64,6 +64,11 @@ CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id
   TEXT, refusal TEXT, why TEXT, PRIMARY KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY
   (playback_session_id DESC) AND default_time_to_live = 7776000;
 
+-- A profile's playback preferences. A null means that one was never set.
+CREATE TABLE IF NOT EXISTS profile_preferences (profile_id UUID, audio_language TEXT, audio_kind TEXT,
+  subtitle_language TEXT, subtitle_kind TEXT, subtitle_size TEXT, subtitle_style TEXT, autoplay BOOLEAN, PRIMARY KEY
+  (profile_id));
+
 -- A title's published encode, written once its files are on their holders (host IDs). dash_path, hls_path and
 -- trick_play_path (the index of the thumbnails) are below /media/ on each holder. variants, audio_tracks and
 -- subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, the names of the report's files,
@@ -119,6 +124,18 @@ CREATE TABLE IF NOT EXISTS track_changes (queue INT, video_id TEXT, type TEXT, t
 -- Audio that was added to a published title: its files and their segments. A later encode keeps it if it fits. An empty
 -- dub records that the track was removed, for the jobs that were under way then.
 CREATE TABLE IF NOT EXISTS dubs (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track));
+
+-- The intro and credits that were detected in an episode, and an editor's decision on each, as JSON.
+CREATE TABLE IF NOT EXISTS marker_detections (video_id TEXT PRIMARY KEY, results TEXT, intro_decision TEXT,
+  credits_decision TEXT, problem TEXT);
+
+-- The audio fingerprint and the cuts of an episode's encode, kept for 90 days for comparison with later episodes.
+CREATE TABLE IF NOT EXISTS episode_fingerprints (video_id TEXT PRIMARY KEY, job_id UUID, fingerprint BLOB) WITH
+  default_time_to_live = 7776000;
+
+-- The videos that wait for the detection of their intro and credits, all in queue 0.
+CREATE TABLE IF NOT EXISTS marker_queue (queue INT, video_id TEXT, queued_at BIGINT, PRIMARY KEY ((queue), video_id))
+  WITH default_time_to_live = 604800 AND gc_grace_seconds = 10800;
 
 -- A core table, whose layout is fixed. Films and series.
 CREATE TABLE IF NOT EXISTS videos (video_id TEXT PRIMARY KEY, title TEXT, type TEXT, release_year INT,

@@ -8,9 +8,10 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case watchedStreams, versionedTakeDowns, streamsWithoutHeartbeats, eventsByMinute, ownPlans, importedSubscriptions
   case shardedBilling, shardedEmails, signInByCode, trailersAndLicensors, sharedSources, studioMasters, lateTracks
   case parallelEncodes, cpuLimitFailures, largeFleets
+  case markerDetection
   case serviceLevels
   case crashNotices, recentFailures, diskNotices, billingClock, outageGrace
-  case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles
+  case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles, profilePreferences
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
   case retention
 
@@ -63,8 +64,10 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .outageGrace: (5, "Streams and browsing that go on without a quorum")
     case .episodePositions: (5, "Stored positions and watched marks for each episode")
     case .announcementsAndDeletions: (5, "Announced episodes, and the deletion of titles")
+    case .markerDetection: (5, "The detection of intros and credits")
     case .checkedDownloads: (5, "Download URLs that end with a take-down or a sign-out")
     case .restingProfiles: (5, "Profiles that lock again after a rest")
+    case .profilePreferences: (5, "Playback preferences that follow a profile to every device")
     case .providerComparison: (5, "Refunds made at Stripe, and the regular comparison with Stripe")
     case .chargeNotices: (5, "Notices before charges, imported prices, and withdrawals")
     case .subscriptionSupport: (5, "Support's changes to subscriptions, and limits on promotions and trials")

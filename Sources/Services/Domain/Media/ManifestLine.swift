@@ -16,7 +16,7 @@ struct ManifestLine {
 
   func number(_ name: String) -> Int? { self[name].flatMap { VideoSource.int(.string(String($0))) } }
 
-  mutating func set(_ name: String, to value: Int) {
+  mutating func set(_ name: String, to value: some CustomStringConvertible) {
     if let found = attribute(name) { text.replaceSubrange(found.value, with: "\(value)") }
   }
 

@@ -45,6 +45,7 @@ public final class MediaFiles {
   private let source: any MediaSource
   private let addresses: MediaAddresses
   private var representations = BoundedCache<PublishedFile, Representation>(capacity: 4096)
+  private var trackNames = TrackNames()
 
   public init(source: any MediaSource, addresses: MediaAddresses) {
     self.source = source
@@ -87,10 +88,14 @@ public final class MediaFiles {
     var text = try await source.text(file)
     let device = DeviceCapabilities { head.target.parameter($0) }
     text = ManifestCut.cut(text, maxLines: grant.maxLines, for: device)
+    let defaults = DefaultTracks { head.target.parameter($0) }
+    text = defaults.applied(to: text)
+    text = trackNames.applied(to: text)
     let hasBrowserKeys = head.target.parameters.contains { "\($0.name)=\($0.value)" == Encryption.browserKeysQuery }
     if hasBrowserKeys { text = Encryption.forBrowserKeys(text) }
     text = addresses.addressed(text, for: grant.playback)
     var name = "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)" + device.queryItems.joined()
+    name += defaults.queryItems.joined()
     if let steering {
       text = steering.applied(to: text)
       name = text

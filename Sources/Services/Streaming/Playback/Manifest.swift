@@ -15,9 +15,12 @@ struct Manifest: APIObject {
   var bookmarks = Bookmarks()
   var trickPlay = TrickPlay()
   var tracks = Tracks()
+  var selection = TrackSelection()
+  var preferences: Preferences?
   var episode: Episode?
   var nextEpisode: Episode?
   var markers: [Marker]?
+  var ending: Ending?
   var chapters: [APIVerbatim<ListedChapter>]?
   var edges: [Edge]?
   var budget: StreamBudget?
@@ -33,9 +36,12 @@ struct Manifest: APIObject {
       "trick_play", &trickPlay, "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."
     )
     field("available_tracks", &tracks)
+    field("selected_tracks", &selection, "The available tracks to start with, by the profile's preferences.")
+    field("preferences", &preferences, "Those that the profile has set. Absent if they could not be read.")
     field("episode", &episode, "For a series: the episode to play.")
     field("next_episode", &nextEpisode, "The next episode, if there is one and it is playable.")
     field("markers", &markers, "Sections that a player can offer to skip.")
+    field("ending", &ending, "Where the title counts as watched, and where the next episode may begin.")
     field("chapters", &chapters, ListedChapter.note)
     field(
       "edges", &edges,
@@ -43,18 +49,18 @@ struct Manifest: APIObject {
     field("stream_limits", &budget, "Only for a stream that its media requests keep alive.")
   }
 
-  /// - Parameter stored: the encode's chapters. If editors have set no markers, these may name some.
-  mutating func describe(_ feature: Feature, chapters stored: [JSON]) {
+  /// - Parameter duration: the encode's, in milliseconds.
+  mutating func describe(_ feature: Feature, chapters stored: Chapters, duration: Int64?) {
     func listed(_ episode: Title.Episode) -> Episode {
       Episode(id: episode.id, label: episode.label, title: episode.title)
     }
     bookmarks.resumeMilliseconds = feature.resumeMilliseconds
     episode = feature.episode.map(listed)
     nextEpisode = feature.next.map(listed)
-    var found = feature.title.markers(of: feature.episode?.id)
-    if found.isEmpty { found = stored.compactMap(Marker.init(chapter:)) }
+    let found = feature.title.markers(of: feature.episode?.id).overriding(stored.markers)
     if !found.isEmpty { markers = found }
-    if !stored.isEmpty { chapters = stored.map { APIVerbatim($0) } }
+    ending = duration.map { Ending(markers: found, durationMilliseconds: $0) }
+    if !stored.ofSource.isEmpty { chapters = stored.ofSource.map { APIVerbatim($0) } }
   }
 }
 

@@ -54,10 +54,15 @@ final class ManifestWriter {
     let device = request.device.capabilities
     let video = Self.videoTracks(variants, grant.plan.limits, device)
     if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
+    let tracks = Manifest.Tracks(
+      video: video, audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
+      subtitles: Self.tracks(try encode.subtitleTracks))
+    let selection = TrackSelection(from: tracks, grant.preferences ?? Preferences(), device)
+    let queryItems = device.queryItems + selection.defaults.queryItems
     let pass = signer.pass(for: sessionID, grant.permit, lasting: lifetime)
     func url(_ file: String) -> String {
       let isManifest = file == grant.dashPath || file == grant.hlsPath
-      let query = isManifest ? Pathway.query(naming: edges, and: device.queryItems) : ""
+      let query = isManifest ? Pathway.query(naming: edges, and: queryItems) : ""
       // The published manifests name all tracks; delivery cuts them to the plan and the device.
       let path = pass.path(of: file, maxLines: grant.plan.limits.maxLines)
       let isCached = reached.isBalanced && !isMetered && !file.hasSuffix(".\(PublishedFile.keyType)")
@@ -65,11 +70,11 @@ final class ManifestWriter {
     }
     var manifest = Manifest(videoID: request.videoID, sessionID: sessionID)
     manifest.urls = ManifestURLs(dash: url(grant.dashPath), hls: url(grant.hlsPath))
-    manifest.tracks = Manifest.Tracks(
-      video: video, audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
-      subtitles: Self.tracks(try encode.subtitleTracks))
+    manifest.tracks = tracks
+    manifest.selection = selection
+    manifest.preferences = grant.preferences
     manifest.trickPlay.url = try encode.trickPlayPath.map(url)
-    manifest.describe(grant.feature, chapters: try encode.chapters?.array ?? [])
+    manifest.describe(grant.feature, chapters: try encode.chapters, duration: try encode.durationMilliseconds)
     manifest.drm = drm?.access(hls: grant.hlsPath, url: url)
     manifest.otherOrigins = origins.others(of: holders, reached).filter { $0 != origin }
     if !edges.isEmpty { manifest.edges = edges.map { Manifest.Edge(id: $0.id, origin: $0.origin) } }

@@ -40,6 +40,8 @@ struct PlaybackGrant {
   let encode: EncodeRow
   let dashPath: String
   let hlsPath: String
+  /// Nil if they could not be read.
+  let preferences: Preferences?
 }
 
 extension Title {

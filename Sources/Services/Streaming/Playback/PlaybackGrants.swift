@@ -16,6 +16,7 @@ struct PlaybackGrants {
     let restrictions: Restrictions
     let viewer: Viewer
     let plan: Entitlement
+    let preferences: Preferences?
   }
 
   /// The store may refuse episodes that were edited within the last seconds.
@@ -25,6 +26,7 @@ struct PlaybackGrants {
   let shelf: Shelf
   let titles: any TitleSource
   let positions: EpisodePositions
+  let preferences: PreferenceStore
   let seller: (any PlanSeller)?
   let world: World
 
@@ -44,6 +46,7 @@ struct PlaybackGrants {
     let likelyEncode = isLikelyFilm ? beginReadingEncode(of: request.videoID, shared) : nil
     let payer = world.spawner.begin { try await Payer(profile.userID, session.strong, seller: seller) }
     var rights = beginReadingRights(of: likelyID, shared)
+    let preferred = world.spawner.begin { try await preferences.read(profile.id, inAccount: profile.userID) }
 
     // An encode without a catalogue entry is a film without a rating.
     let title = try await titles.title(holding: request.videoID) ?? Title(id: request.videoID, title: "")
@@ -62,7 +65,9 @@ struct PlaybackGrants {
     restrictions.rights = try await rights.result().get()
     let plan = account.entitlement
     let viewer = shelf.viewer(profile, plan: plan.limits.tier, country: account.country, address: client.address)
-    let terms = Terms(title: title, restrictions: restrictions, viewer: viewer, plan: plan)
+    let terms = Terms(
+      title: title, restrictions: restrictions, viewer: viewer, plan: plan,
+      preferences: try? await preferred.result().get())
     guard !isFilm else {
       let feature = Feature(title: title, resumeMilliseconds: try row?.bookmark.resumeMilliseconds ?? 0)
       return try grant(feature, .whole, encode, terms)
@@ -117,7 +122,7 @@ struct PlaybackGrants {
     guard let encode, let dash = try encode.dashPath, let hls = try encode.hlsPath else { throw WatchRefusal.noVideo }
     return PlaybackGrant(
       feature: feature, permit: permit, viewer: terms.viewer, plan: terms.plan, encode: encode, dashPath: dash,
-      hlsPath: hls)
+      hlsPath: hls, preferences: terms.preferences)
   }
 
   private func beginReadingRights(of videoID: String, _ session: AvailableSession) -> Pending<TitleRights> {

@@ -15,7 +15,9 @@ import World
 /// Loop-bound.
 public final class PlaybackService: Service {
   public static var settings: [any SettingsGroup.Type] { [PlaybackSettings.self] }
-  public static var tables: [ServiceTable] { ViewingTable.tables + [EpisodePositions.table, DecisionLog.table] }
+  public static var tables: [ServiceTable] {
+    ViewingTable.tables + [EpisodePositions.table, DecisionLog.table, PreferenceStore.table]
+  }
 
   public let routes: [Route]
   public let retentionRules: [RetentionRule]
@@ -24,6 +26,7 @@ public final class PlaybackService: Service {
   let encodes: EditorsEncodes
   private let decisions: DecisionLog
   private let history: ViewingHistory
+  private let preferences: PreferenceStore
 
   /// - Parameter plays: is told when a profile's reports begin.
   public init(
@@ -34,8 +37,10 @@ public final class PlaybackService: Service {
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner, featureLevel: featureLevel)
+    preferences = PreferenceStore(session: session, clock: world.clock, featureLevel: featureLevel)
     let grants = PlaybackGrants(
-      session: session, shelf: shelf, titles: titles, positions: episodes, seller: seller, world: world)
+      session: session, shelf: shelf, titles: titles, positions: episodes, preferences: preferences, seller: seller,
+      world: world)
     let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
     decisions = DecisionLog(session: session, clock: world.clock)
     starts = StreamStarts(
@@ -57,7 +62,7 @@ public final class PlaybackService: Service {
     let marks = WatchedMarks(session: session, shelf: shelf, positions: positions, featureLevel: featureLevel)
     let groups: [[Route]] = [
       [starts.route], encodes.routes, heartbeats.routes, [decisions.route, preview.route], downloading.routes,
-      history.routes, marks.routes,
+      history.routes, marks.routes, PreferenceRoutes(store: preferences).routes,
     ]
     routes = Array(groups.joined())
   }
@@ -68,11 +73,15 @@ public final class PlaybackService: Service {
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     try await history.data(about: person, before: milliseconds)
-      + decisions.data(about: person, before: milliseconds)
+      + decisions.data(about: person, before: milliseconds) + preferences.data(about: person)
   }
 
   public func forget(account userID: UUID) async throws { try await decisions.forget(account: userID) }
-  public func forget(profile profileID: UUID) async throws { try await history.forget(profile: profileID) }
+
+  public func forget(profile profileID: UUID) async throws {
+    try await history.forget(profile: profileID)
+    try await preferences.forget(profile: profileID)
+  }
 
   public func forget(profile profileID: UUID, inAccount userID: UUID) async throws {
     try await decisions.forget(profile: profileID, inAccount: userID, spawner: history.world.spawner)
