@@ -126,7 +126,9 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         + #""bookmarks":{"resume_position_ms":1823000},"trick_play":{},"available_tracks":{"video":["#
         + #"{"bitrate":9000,"resolution":"4k","hdr":"hdr10"},{"bitrate":5000,"resolution":"1080p"},"#
         + #"{"bitrate":3000,"resolution":"720p"},{"bitrate":800,"resolution":"360p"}],"#
-        + #""audio":[{"language":"en","format":"aac"}],"subtitles":[]}}"#)
+        + #""audio":[{"language":"en","format":"aac"}],"subtitles":[]},"#
+        + #""selected_tracks":{"audio":{"language":"en","format":"aac"}},"preferences":{},"#
+        + #""ending":{"watched_from_ms":5820000,"next_from_ms":5990000}}"#)
   }
 
   /// What the tracks are cut to, the playlists are cut to as well.
@@ -154,7 +156,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       "encodes",
       [
         ("dash_path", .text, "m.mpd"), ("hls_path", .text, "m.m3u8"), ("variants", .text, "[]"),
-        ("audio_tracks", .text, "[]"), ("subtitle_tracks", .text, "[]"),
+        ("audio_tracks", .text, "[]"), ("subtitle_tracks", .text, "[]"), ("duration_ms", .bigint, .null),
         ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-2"])),
       ])
@@ -166,7 +168,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     _ = try setup.manifest()
     let reads = setup.store.runs.filter { $0.consistency == .localQuorum && $0.verb == "SELECT" }
-    #expect(reads.map(\.table) == ["bookmarks", "encodes"])
+    #expect(reads.map(\.table) == ["bookmarks", "encodes", "profile_preferences"])
   }
 
   /// A plan that was changed is so for whoever asks next.
@@ -197,9 +199,18 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     setup.store.failures["*"] = [.localQuorum: unavailable]
     #expect(try setup.manifest().bookmarks.resumeMilliseconds == 1_823_000)
     let tables = setup.store.runs.filter { $0.verb == "SELECT" }.map(\.table).sorted()
-    #expect(tables == ["bookmarks", "bookmarks", "encodes", "encodes", "licences", "users"])
+    let preferences = "profile_preferences"
+    #expect(tables == ["bookmarks", "bookmarks", "encodes", "encodes", "licences", preferences, preferences, "users"])
     setup.store.failures["*"]?[.one] = unavailable
     #expect(throws: unavailable) { try setup.manifest() }
+  }
+
+  @Test func aStartNeedsNoPreferences() throws {
+    let setup = try Setup()
+    setup.store.failures["profile_preferences"] = [.localQuorum: unavailable, .one: unavailable]
+    let manifest = try setup.manifest()
+    #expect(manifest.preferences == nil)
+    #expect(manifest.selection.audio?.language == "en")
   }
 
   @Test func aWrongStatementIsNotTriedTwice() throws {
