@@ -7,7 +7,7 @@ import {speak} from "./texts.js"
 
 const MAX_REFRESHES = 3
 
-export const session = {user: null, token: null, profile: null}
+export const session = {id: null, user: null, token: null, profile: null}
 /** Tells this browser's other tabs that somebody else is there now. */
 const tabs = new BroadcastChannel("session")
 let renewing, renewAt = 0, tokens = 0
@@ -35,6 +35,7 @@ async function enter(path, body) {
   // It would open what was locked meanwhile.
   if (path === "refresh" && tokens !== before) return
   if (value.user_id !== session.user) session.profile = null
+  session.id = value.session_id
   session.user = value.user_id
   takeToken(value)
 }
@@ -55,6 +56,7 @@ async function forgetViewer() {
   kept.set("profile", null)
   kept.remove("last viewer")
   kept.remove("pin")
+  kept.remove("preferences")
   keptInTab.remove("stream")
   await eraseAll().catch(console.error)
 }

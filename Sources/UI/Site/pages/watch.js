@@ -8,14 +8,17 @@ import {back, go} from "../frame/router.js"
 import {language, t} from "../frame/texts.js"
 import {StoredPlayback, finishedDownload} from "../offline/stored-playback.js"
 import {castButton} from "../player/casting.js"
-import {actions, controls, listenToKeys} from "../player/controls.js"
+import {controls, joinMediaSession} from "../player/controls.js"
 import {Engine} from "../player/engine.js"
-import {statistics, usualSound, usualSubtitles} from "../player/menus.js"
+import {statistics} from "../player/menus.js"
 import {NativeEngine, needsNativeHLS} from "../player/native-engine.js"
 import {Playback} from "../player/playback.js"
+import {followPreferences} from "../player/preferences.js"
 import {prompts} from "../player/prompts.js"
+import {continueSitting, endSitting} from "../player/sitting.js"
 import {Subtitles} from "../player/subtitles.js"
 import {Thumbnails} from "../player/thumbnails.js"
+import {firstSound, firstSubtitles} from "../player/track-choice.js"
 import {keyName} from "../tv/remote.js"
 import {stream} from "./account.js"
 import {showEpisodes} from "./episodes.js"
@@ -29,6 +32,7 @@ export function watch({id, query, signal}) {
   // Only once: who loads the page again goes on where he is.
   if (query.has("anew")) history.replaceState(history.state, "", location.pathname)
   screen.play(query.has("anew") ? 0 : undefined)
+  signal.addEventListener("abort", () => location.pathname.startsWith("/watch/") || endSitting())
   return screen.element
 }
 
@@ -114,6 +118,8 @@ class Screen {
       if (signal.aborted) return playback.end()
       const engine = new (isNative ? NativeEngine : Engine)(video, playback.link, signal, fail)
       this.episode = manifest.episode?.episode_id
+      followPreferences(manifest, this.isDownload)
+      continueSitting(video, signal)
       playback.follow(engine, began)
       signal.addEventListener("abort", () => {
         playback.end()
@@ -123,7 +129,8 @@ class Screen {
         video.load()
       })
       fill(this.#stage, video)
-      await engine.load(manifest, seconds ?? manifest.bookmarks.resume_position_ms / 1000, usualSound)
+      const start = seconds ?? manifest.bookmarks.resume_position_ms / 1000
+      await engine.load(manifest, start, sounds => firstSound(manifest, sounds))
       // A browser that wants a click first gets the button.
       video.play().catch(() => this.element.classList.remove("waits"))
       await this.#furnish(engine, playback)
@@ -136,13 +143,11 @@ class Screen {
     const {video, link, signal} = engine, {episode, next_episode, trick_play: {webvtt}} = playback.manifest
     const next = next_episode && (() => go(watchPath(this.id, next_episode.episode_id, this.isDownload), {replace: true}))
     const thumbnails = webvtt && link.text(webvtt, signal).then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
-    const subtitles = new Subtitles(engine), stats = statistics(engine), act = actions(engine)
-    subtitles.show(usualSubtitles(engine.tracks.subtitles)).catch(() => {})
+    const subtitles = new Subtitles(engine), stats = statistics(engine)
+    subtitles.show(firstSubtitles(playback.manifest, engine.tracks.subtitles)).catch(() => {})
     const marks = {waiting: ["waits", true], canplay: ["waits", false], pause: ["paused", true], play: ["paused", false]}
     for (const [type, mark] of Object.entries(marks)) video.addEventListener(type, () => this.element.classList.toggle(...mark), {signal})
     this.element.classList.toggle("paused", video.paused)
-    video.addEventListener("pointerup", event => event.pointerType === "touch" || event.button || act.toggle(), {signal})
-    video.addEventListener("dblclick", act.fill, {signal})
     video.addEventListener("play", this.#wake, {signal})
     const prepare = () => this.#castVideo ?? this.play(video.played.length ? video.currentTime : undefined, video)
     const cast = !this.isDownload && castButton(engine, Boolean(playback.manifest.drm), prepare)
@@ -152,7 +157,7 @@ class Screen {
     this.#wake()
     const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`
     fill(this.heading, said(name), part && [" ", h("small", said(part))])
-    if (!signal.aborted) listenToKeys(engine, {name, episode: part, poster: apiNode() + path`/api/v1/titles/${this.id}/poster`, next})
+    if (!signal.aborted) joinMediaSession(engine, {name, episode: part, poster: apiNode() + path`/api/v1/titles/${this.id}/poster`, next})
   }
 
   async #explain(problem, retry) {

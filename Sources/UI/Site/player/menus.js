@@ -1,10 +1,12 @@
 // What a viewer may choose while a film plays, and the figures for who wants them.
 import {apiNode} from "../frame/api.js"
-import {every, fill, h, kept} from "../frame/dom.js"
+import {every, fill, h} from "../frame/dom.js"
 import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {nameOf, number, t} from "../frame/texts.js"
 import {estimate} from "./abr.js"
+import {prefer, preferences} from "./preferences.js"
+import {kindOf, mixesOf} from "./track-choice.js"
 
 const SPEEDS = [0.5, 0.75, 1, 1.25, 1.5, 2]
 
@@ -15,26 +17,18 @@ function trackName({name, language, label, role, channels}) {
   return (language === "und" ? t("Original") : nameOf("language", language)) + (notes && ` (${notes})`)
 }
 
-/** In the language that was chosen last, else the title's own. */
-export function usualSound(sounds) {
-  const wanted = kept.get("sound")
-  const plain = sounds.filter(one => one.channels <= 2)
-  return plain.find(one => one.language === wanted?.language && one.role === wanted.role) ?? plain.find(one => one.isDefault) ?? sounds[0]
-}
-
-export const usualSubtitles = tracks => tracks.find(one => one.language === kept.get("subtitles") && one.role !== "forced-subtitle") ?? null
-
 export function languageMenu(engine, subtitles) {
   const named = tracks => tracks.map(track => [track, trackName(track)])
   const offered = engine.tracks.subtitles.filter(one => one.role !== "forced-subtitle")
   dialog("menus", t("Audio and subtitles"), h(".columns",
     engine.sound && choices(t("Audio"), named(engine.tracks.sounds), engine.sound, orSay(async track => {
-      kept.set("sound", {language: track.language, role: track.role})
+      prefer({audio_language: track.language, audio_kind: kindOf(track)})
+      if (mixesOf(track, engine.tracks.sounds).some(one => one.channels > 2)) prefer({surround: track.channels > 2})
       await engine.hear(track)
       await subtitles.followAudio()
     })),
     choices(t("Subtitles"), [[null, t("Off")], ...named(offered)], subtitles.chosen, orSay(async track => {
-      kept.set("subtitles", track?.language ?? null)
+      prefer({subtitle_language: track?.language ?? "none", subtitle_kind: track ? kindOf(track) : "full"})
       await subtitles.show(track)
     })),
     offered.length === 0 ? h("p.hint", t("This title has no subtitles.")) : [
@@ -52,6 +46,8 @@ export function settingsMenu(engine, stats) {
   dialog("menus", t("Settings"), h(".columns",
     choices(t("Speed"), SPEEDS.map(speed => [speed, speed === 1 ? t("Normal") : `${number(speed)}×`]), video.playbackRate, speed => video.playbackRate = speed),
     !engine.isNative && !engine.link.storedTracks && choices(t("Quality"), [[null, t("Automatic")], ...rungs], engine.fixed, rung => engine.fix(rung)),
+    choices(t("Autoplay next episode"), [[true, t("On")], [false, t("Off")]], preferences().autoplay ?? true,
+      autoplay => prefer({autoplay})),
     choices(t("Stats for nerds"), [[false, t("Hide")], [true, t("Show")]], !stats.hidden, isShown => stats.hidden = !isShown)))
 }
 
