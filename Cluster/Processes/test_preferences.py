@@ -43,24 +43,33 @@ def episode_file(directory):
     return directory / "episode.mkv"
 
 
+def choose(device, role, name):
+    """With the remote control's Enter on a television."""
+    if not device.run("!!document.querySelector('.tv')"):
+        device.click(role, name)
+        return
+    device.give_focus(role, name)
+    device.press("Enter")
+
+
 def begin(device, profile):
     device.open(f"{SITE}/profiles?next=%2Fwatch%2Ftides%3Fepisode%3Dtides-1%26anew")
     device.run(HOLD)
-    device.click("button", profile)
+    choose(device, "button", profile)
     is_at(device, 1)
 
 
 def is_at(device, number):
-    device.sees(f"S1:E{number}", 60)
+    device.until(f"document.querySelector('h1 small')?.textContent.includes('S1:E{number}')", 60)
     device.until(video("video.wasHeld"), 30)
 
 
 def use_menu(device, menu, *choices):
     """Returns what is chosen afterwards."""
-    device.click("button", menu)
+    choose(device, "button", menu)
     device.until("document.querySelector('dialog[open]')")
     for choice in choices:
-        device.click("button", choice)
+        choose(device, "button", choice)
     chosen = device.run(CHOSEN)
     device.press("Escape")
     device.until("!document.querySelector('dialog')")
@@ -79,10 +88,10 @@ def watches_all(device, name, tracks, cue, *, autoplay, sitting=(1, False)):
         if not autoplay and number < 3:
             device.until(video("video.ended"), 60)
             assert f"S1:E{number}" in device.text
-            device.click("button", "Play next…")
+            choose(device, "button", "Play next…")
     device.sees("The End", 60)
     has_no_faults(device)
-    device.click("link", "Rate it…")
+    choose(device, "link", "Rate it…")
 
 
 @pytest.mark.peers
