@@ -170,7 +170,8 @@ let modules: [Module] = [
   Module("Sources/Services/Domain/Viewers", imports: ["Base", "Sessions", "Web", "World"]),
   Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"]),
   Module(
-    "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
+    "Sources/Services/Domain/Media", imports: ["Base", "CLocale", "Crypto", "World"], system: ["Glibc"],
+    tests: ["TestWorld"]),
   Module(
     "Sources/Services/Domain/Branding", imports: ["Base", "CSite", "Crypto", "HTTP", "Sessions", "Web"],
     system: ["Glibc"], tests: nil),
@@ -214,8 +215,9 @@ let modules: [Module] = [
   Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",
-    imports: ["Access", "Base", "Codec", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web", "World"],
-    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    imports: [
+      "Access", "Base", "Branding", "Codec", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web", "World",
+    ], tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
   Module(
     "Sources/Services/Discovery/Lists", imports: ["Base", "Sessions", "Titles", "Viewers", "Web", "World"],
@@ -248,9 +250,10 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Pipeline/Encoding",
     imports: [
-      "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Report", "Sessions", "Shots", "Subtitles",
-      "Titles", "Web", "World", "XML",
+      "Base", "Crypto", "Hull", "Intros", "KeyServer", "Media", "MediaStore", "Report", "Sessions", "Shots",
+      "Subtitles", "Titles", "Web", "World", "XML",
     ], tests: ["HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Pipeline/Intros", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback",

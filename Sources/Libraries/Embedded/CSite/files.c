@@ -121,6 +121,9 @@ static const unsigned char desk_legal_js[] = {
 static const unsigned char desk_licences_js[] = {
 #embed "../../../UI/Site/desk/licences.js"
 };
+static const unsigned char desk_markers_js[] = {
+#embed "../../../UI/Site/desk/markers.js"
+};
 static const unsigned char desk_media_js[] = {
 #embed "../../../UI/Site/desk/media.js"
 };
@@ -277,6 +280,9 @@ static const unsigned char index_html[] = {
 static const unsigned char offline_app_cache_js[] = {
 #embed "../../../UI/Site/offline/app-cache.js"
 };
+static const unsigned char offline_evictions_js[] = {
+#embed "../../../UI/Site/offline/evictions.js"
+};
 static const unsigned char offline_licences_js[] = {
 #embed "../../../UI/Site/offline/licences.js"
 };
@@ -328,6 +334,12 @@ static const unsigned char pages_door_js[] = {
 static const unsigned char pages_download_button_js[] = {
 #embed "../../../UI/Site/pages/download-button.js"
 };
+static const unsigned char pages_download_season_js[] = {
+#embed "../../../UI/Site/pages/download-season.js"
+};
+static const unsigned char pages_downloads_evicted_js[] = {
+#embed "../../../UI/Site/pages/downloads-evicted.js"
+};
 static const unsigned char pages_downloads_js[] = {
 #embed "../../../UI/Site/pages/downloads.js"
 };
@@ -373,6 +385,9 @@ static const unsigned char player_casting_js[] = {
 static const unsigned char player_controls_js[] = {
 #embed "../../../UI/Site/player/controls.js"
 };
+static const unsigned char player_cue_layout_js[] = {
+#embed "../../../UI/Site/player/cue-layout.js"
+};
 static const unsigned char player_engine_js[] = {
 #embed "../../../UI/Site/player/engine.js"
 };
@@ -381,6 +396,9 @@ static const unsigned char player_feed_js[] = {
 };
 static const unsigned char player_fullscreen_js[] = {
 #embed "../../../UI/Site/player/fullscreen.js"
+};
+static const unsigned char player_gestures_js[] = {
+#embed "../../../UI/Site/player/gestures.js"
 };
 static const unsigned char player_keys_js[] = {
 #embed "../../../UI/Site/player/keys.js"
@@ -397,14 +415,29 @@ static const unsigned char player_native_engine_js[] = {
 static const unsigned char player_playback_js[] = {
 #embed "../../../UI/Site/player/playback.js"
 };
+static const unsigned char player_preferences_js[] = {
+#embed "../../../UI/Site/player/preferences.js"
+};
 static const unsigned char player_prompts_js[] = {
 #embed "../../../UI/Site/player/prompts.js"
+};
+static const unsigned char player_seeker_js[] = {
+#embed "../../../UI/Site/player/seeker.js"
+};
+static const unsigned char player_shortcuts_js[] = {
+#embed "../../../UI/Site/player/shortcuts.js"
+};
+static const unsigned char player_sitting_js[] = {
+#embed "../../../UI/Site/player/sitting.js"
 };
 static const unsigned char player_subtitles_js[] = {
 #embed "../../../UI/Site/player/subtitles.js"
 };
 static const unsigned char player_thumbnails_js[] = {
 #embed "../../../UI/Site/player/thumbnails.js"
+};
+static const unsigned char player_track_choice_js[] = {
+#embed "../../../UI/Site/player/track-choice.js"
 };
 static const unsigned char player_tracks_js[] = {
 #embed "../../../UI/Site/player/tracks.js"
@@ -505,6 +538,7 @@ static const csite_file files[] = {
   {"desk/launch.js", desk_launch_js, sizeof desk_launch_js},
   {"desk/legal.js", desk_legal_js, sizeof desk_legal_js},
   {"desk/licences.js", desk_licences_js, sizeof desk_licences_js},
+  {"desk/markers.js", desk_markers_js, sizeof desk_markers_js},
   {"desk/media.js", desk_media_js, sizeof desk_media_js},
   {"desk/parts.js", desk_parts_js, sizeof desk_parts_js},
   {"desk/plan-forms.js", desk_plan_forms_js, sizeof desk_plan_forms_js},
@@ -557,6 +591,7 @@ static const csite_file files[] = {
   {"icon.svg", icon_svg, sizeof icon_svg},
   {"index.html", index_html, sizeof index_html},
   {"offline/app-cache.js", offline_app_cache_js, sizeof offline_app_cache_js},
+  {"offline/evictions.js", offline_evictions_js, sizeof offline_evictions_js},
   {"offline/licences.js", offline_licences_js, sizeof offline_licences_js},
   {"offline/outbox.js", offline_outbox_js, sizeof offline_outbox_js},
   {"offline/queue.js", offline_queue_js, sizeof offline_queue_js},
@@ -574,6 +609,8 @@ static const csite_file files[] = {
   {"pages/device-code.js", pages_device_code_js, sizeof pages_device_code_js},
   {"pages/door.js", pages_door_js, sizeof pages_door_js},
   {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
+  {"pages/download-season.js", pages_download_season_js, sizeof pages_download_season_js},
+  {"pages/downloads-evicted.js", pages_downloads_evicted_js, sizeof pages_downloads_evicted_js},
   {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
   {"pages/email-change.js", pages_email_change_js, sizeof pages_email_change_js},
   {"pages/email-confirmation.js", pages_email_confirmation_js, sizeof pages_email_confirmation_js},
@@ -589,17 +626,24 @@ static const csite_file files[] = {
   {"player/abr.js", player_abr_js, sizeof player_abr_js},
   {"player/casting.js", player_casting_js, sizeof player_casting_js},
   {"player/controls.js", player_controls_js, sizeof player_controls_js},
+  {"player/cue-layout.js", player_cue_layout_js, sizeof player_cue_layout_js},
   {"player/engine.js", player_engine_js, sizeof player_engine_js},
   {"player/feed.js", player_feed_js, sizeof player_feed_js},
   {"player/fullscreen.js", player_fullscreen_js, sizeof player_fullscreen_js},
+  {"player/gestures.js", player_gestures_js, sizeof player_gestures_js},
   {"player/keys.js", player_keys_js, sizeof player_keys_js},
   {"player/link.js", player_link_js, sizeof player_link_js},
   {"player/menus.js", player_menus_js, sizeof player_menus_js},
   {"player/native-engine.js", player_native_engine_js, sizeof player_native_engine_js},
   {"player/playback.js", player_playback_js, sizeof player_playback_js},
+  {"player/preferences.js", player_preferences_js, sizeof player_preferences_js},
   {"player/prompts.js", player_prompts_js, sizeof player_prompts_js},
+  {"player/seeker.js", player_seeker_js, sizeof player_seeker_js},
+  {"player/shortcuts.js", player_shortcuts_js, sizeof player_shortcuts_js},
+  {"player/sitting.js", player_sitting_js, sizeof player_sitting_js},
   {"player/subtitles.js", player_subtitles_js, sizeof player_subtitles_js},
   {"player/thumbnails.js", player_thumbnails_js, sizeof player_thumbnails_js},
+  {"player/track-choice.js", player_track_choice_js, sizeof player_track_choice_js},
   {"player/tracks.js", player_tracks_js, sizeof player_tracks_js},
   {"player/trailer.js", player_trailer_js, sizeof player_trailer_js},
   {"returning.js", returning_js, sizeof returning_js},

@@ -55,9 +55,9 @@ export class Preview {
       engine.fixed = engine.tracks.rungs.length - 1
       return sounds.find(sound => sound.isDefault) ?? sounds[0]
     })
-    for (const {url, language, label} of engine.tracks.subtitles) {
+    for (const {url, language, menuName} of engine.tracks.subtitles) {
       const src = URL.createObjectURL(new Blob([await link.text(url, signal)], {type: "text/vtt"}))
-      this.video.append(h("track", {src, srclang: language, label: label ?? language}))
+      this.video.append(h("track", {src, srclang: language, label: menuName ?? language}))
     }
   }
 

@@ -3,7 +3,7 @@
 import {every, pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
 import {profileID, session} from "../frame/session.js"
-import {creditsAt} from "../player/playback.js"
+import {isWatched} from "../player/playback.js"
 import {checkExpiry, isExpired, positionName, renew} from "./licences.js"
 import {enqueue, flush} from "./outbox.js"
 import {ownDownloads} from "./queue.js"
@@ -100,7 +100,7 @@ export class StoredPlayback {
     const body = {
       profile_id: this.#profile, video_id: manifest.video_id, episode_id: manifest.episode?.episode_id,
       position_ms: Math.floor(Math.min(currentTime, seconds) * 1000),
-      completed: currentTime >= creditsAt(manifest, seconds), reported_at_ms: Date.now() + skew,
+      completed: isWatched(manifest, currentTime, seconds), reported_at_ms: Date.now() + skew,
     }
     enqueue(positionName(this.#profile, key), {method: "PUT", path: "/playback/position", body})
     this.#viewing.save(body)

@@ -20,7 +20,8 @@ export class Seeker {
   #direction = 0
   #pressedAt = 0
   #steppedAt = 0
-  #timer = 0
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer
 
   /** @param {{video: {currentTime: number}, seconds: number, signal: AbortSignal}} engine */
   constructor({video, seconds, signal}) {

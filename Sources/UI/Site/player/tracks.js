@@ -52,7 +52,9 @@ function track(set, one, url) {
     type: `${set.getAttribute("mimeType")}; codecs="${one.getAttribute("codecs")}"`,
     width: Number(one.getAttribute("width")), height: Number(one.getAttribute("height")), peak: Number(one.getAttribute("bandwidth")),
     isHDR: set.querySelector("EssentialProperty") !== null, isDefault: set.getAttribute("selectionPriority") === "2",
-    language: set.getAttribute("lang"), label: set.querySelector("Label")?.textContent, role: set.querySelector("Role")?.getAttribute("value"),
+    language: set.getAttribute("lang"), role: set.querySelector("Role")?.getAttribute("value"),
+    // A label with a language is the server's name for the track, not the source's.
+    label: set.querySelector("Label:not([lang])")?.textContent, menuName: set.querySelector("Label")?.textContent,
     channels: Number(one.querySelector("AudioChannelConfiguration")?.getAttribute("value")),
   }
 }
