@@ -11,6 +11,7 @@ import random
 import sys
 import tempfile
 from pathlib import Path
+from typing import Any
 
 from search import BARS, ROOT, Marquee, queries, summary, unpacked, words_of
 
@@ -19,8 +20,10 @@ EPISODES = 24
 MAX_ACCURACY_LOSS = 0.005
 MAX_P99_RATIO = 1.5
 
+Record = dict[str, Any]
 
-def add_episodes(films: list[dict], rng: random.Random) -> None:
+
+def add_episodes(films: list[Record], rng: random.Random) -> None:
     """A quarter of the series number their episodes. The others have a pilot, then names made of titles' words."""
     words = [word for film in films for word in words_of(film["title"])]
     for index, film in enumerate(films[::SERIES_EVERY]):
@@ -31,11 +34,11 @@ def add_episodes(films: list[dict], rng: random.Random) -> None:
         film["episodes"] = [{"id": f"{film['id']}-{number}", "title": name} for number, name in enumerate(names)]
 
 
-def theme_queries(films: list[dict], count: int, rng: random.Random) -> list[dict]:
+def theme_queries(films: list[Record], count: int, rng: random.Random) -> list[Record]:
     named = [film for film in films[::SERIES_EVERY] if film["episodes"][0]["title"] == "Pilot"]
     credited = [film for film in films if film["cast"] and film["genres"]]
     asked = []
-    for series, film in zip(rng.choices(named, k=count), rng.choices(credited, k=count)):
+    for series, film in zip(rng.choices(named, k=count), rng.choices(credited, k=count), strict=True):
         for kind, text, meant in (
             ("episode name", rng.choice(series["episodes"][1:])["title"], series),
             ("series + pilot", f"{series['title']} pilot", series),
@@ -45,12 +48,15 @@ def theme_queries(films: list[dict], count: int, rng: random.Random) -> list[dic
     return asked
 
 
-def fastest_answers(binaries: list[Marquee], asked: list[dict], rounds: int) -> list[list[dict]]:
+def fastest_answers(binaries: list[Marquee], asked: list[Record], rounds: int) -> list[list[Record]]:
     turns = [[binary.answers(asked) for binary in binaries] for _ in range(rounds)]
-    return [[min(answers, key=lambda answer: answer["us"]) for answers in zip(*runs)] for runs in zip(*turns)]
+    return [
+        [min(answers, key=lambda answer: answer["us"]) for answers in zip(*runs, strict=True)]
+        for runs in zip(*turns, strict=True)
+    ]
 
 
-def compare(before: dict, after: dict) -> list[str]:
+def compare(before: Record, after: Record) -> list[str]:
     """Prints the figures, and returns the failures."""
     failures = []
     print(f"{'baseline, new':16} {'p99 ms':>15} {'ratio':>6} {'first':>15} {'in first ten':>15}")
@@ -89,8 +95,8 @@ def main() -> int:
         binaries = [Marquee(path, catalog, directory) for path in (arguments.baseline, arguments.marquee)]
         answers = fastest_answers(binaries, asked, arguments.rounds)
     print(f"{len(films)} titles, {len(films[::SERIES_EVERY]) * EPISODES} episodes (seed {arguments.seed})")
-    for name, binary in zip(("baseline", "new"), binaries):
-        index = binary.index
+    for name, binary in zip(("baseline", "new"), binaries, strict=True):
+        index = binary.index or {}
         print(f"{name}: built in {index['build_cpu_seconds']:.2f} CPU-s, {index['memory_bytes'] / 1e6:.1f} MB")
     titles = {str(film["id"]): film["title"] for film in films}
     failures = compare(*(summary(asked, own, titles) for own in answers))

@@ -172,6 +172,9 @@ class Browser:
         for kind in ("mousePressed", "mouseReleased"):
             self.devtools("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
 
+    def give_focus(self, role, name):
+        self._on(role, name, "function () { this.focus(); return this === document.activeElement }")
+
     def type(self, name, text, role="textbox"):
         self._on(role, name, "function () { this.focus(); this.select(); return this === document.activeElement }")
         self.insert(text)

@@ -10,14 +10,14 @@ FILES = {
         security service_levels snapshots twin work
     """,
     "video": """
-        analysis_windows bad_clips bucket job_wait library long_titles masters media_cases media_store odd_clips
+        analysis_windows bad_clips bucket intros job_wait library long_titles masters media_cases media_store odd_clips
         per_shot playready quick_first sandbox sources studio_video tracks
     """,
     "web": """
-        billing_pages
+        billing_pages controls subtitles
         branding browser_support console desk devices downloads edge_failover edge_fleet edges engine_drivers
         long_outages native_players pages players proxy proxy_outages proxy_pages proxy_rules sick_nodes site
-        storefront television
+        preferences storefront television
     """,
 }
 # It has all other files.

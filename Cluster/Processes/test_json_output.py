@@ -20,6 +20,8 @@ EMAIL = "ada@example.org"
 WITHOUT_JSON = {"serve", "edge", "host up", "sim", "twin", "completion", "init", "tools install"}
 # test_command_tls.py runs these, on a machine with several nodes.
 NOT_RUN_HERE = {"host status", "host drain", "host down"}
+# They need an encoded season; test_intros.py reads their JSON.
+NOT_RUN_HERE |= {"marker detect", "marker accept", "marker dismiss"}
 # It needs continuous backup; test_backup_history.py reads its JSON.
 NOT_RUN_HERE.add("backup test")
 # It needs an unfinished restore; test_restores.py reads its JSON.
@@ -234,6 +236,7 @@ def series(user, directory):
     (directory / "tides.json").write_text(json.dumps({"titles": [title]}))
     user.succeeds("import", "tides.json")
     assert [one["episode_id"] for one in user.check("title episodes tides")["episodes"]] == ["t1"]
+    user.check("marker list film")
     for line in ("title release tides --season 1", "upgrade episodes", "title delete tides", "title undelete tides"):
         user.check(line)
 

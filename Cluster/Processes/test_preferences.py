@@ -18,8 +18,12 @@ HEBREW = "NASA שלחה אותנו לכאן."
 JAPANESE = "潮が満ちてきた。"
 SDH = "[waves break]"
 # Each track's language, cue settings and text.
-CUES = [("eng", "", "The tide."), ("eng", "", SDH), ("heb", "", f"{HEBREW}\nמה עושים עכשיו?"),
-        ("jpn", " vertical:rl", JAPANESE)]
+CUES = [
+    ("eng", "", "The tide."),
+    ("eng", "", SDH),
+    ("heb", "", f"{HEBREW}\nמה עושים עכשיו?"),
+    ("jpn", " vertical:rl", JAPANESE),
+]
 # Pauses each episode as it starts, so that the test decides when it ends.
 HOLD = """addEventListener("playing", ({target}) => {
   if (!target.wasHeld) target.pause()
@@ -108,7 +112,7 @@ def test_two_profiles_keep_their_tracks_and_swap_devices(directory):
             phone.open(f"{SITE}/sign-in")
             for device in tv, phone:
                 sign_in(device)
-                device.sees("Who’s watching?")
+                device.sees("Who’s watching?")  # noqa: RUF001
             swap_devices(tv, phone)
         # On a slow machine the first token has expired by now.
         credentials = {"email": "ada@example.org", "password": PASSWORD}
@@ -120,7 +124,7 @@ def swap_devices(tv, phone):
     adas = ["English (5.1)", "Hebrew", "Large", "Box"]
     begin(tv, "Ada")
     use_menu(tv, "Audio and subtitles", *adas)
-    use_menu(tv, "Settings", "1.5×")
+    use_menu(tv, "Settings", "1.5×")  # noqa: RUF001
     tv.press("m")
     watches_all(tv, "tv-ada", adas, HEBREW, autoplay=True, sitting=(1.5, True))
 

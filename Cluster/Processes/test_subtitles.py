@@ -12,7 +12,7 @@ from titles import WORKERS, Title, ffmpeg
 pytestmark = pytest.mark.peers
 SCREENSHOTS = ROOT / ".build" / "screenshots"
 TIMES = "00:00:00,000 --> 00:01:30,000"
-HEBREW = "NASA שלחה אותנו לכאן.\nואנחנו נשארים!"
+HEBREW = "NASA שלחה אותנו לכאן.\nואנחנו נשארים!"  # noqa: RUF001
 PLACED = {
     "Top": "line:0",
     "縦書きの「字幕」。": "vertical:rl line:0",

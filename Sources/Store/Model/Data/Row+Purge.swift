@@ -27,7 +27,7 @@ public struct DeletionTimes: Equatable, Sendable {
   public var earliest = Int64.max
   /// The first expiry of a cell that still has its value.
   public var earliestValueExpiry = Int64.max
-  /// Of a row that was inserted with a TTL.
+  /// The expiry of a row that was inserted with a TTL.
   public var livenessExpiry = Int64.min
   /// The elements of collections that were removed or will expire, and those that were gone before a given time.
   public var mortalElements = 0
