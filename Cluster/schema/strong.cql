@@ -78,6 +78,10 @@ CREATE TABLE IF NOT EXISTS outage_starts (user_id UUID, id TIMEUUID, session_id 
 -- A title's content key, by the name under which players ask for it.
 CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
 
+-- The lease of the node that detects a series' intros and credits.
+CREATE TABLE IF NOT EXISTS marker_leases (series_id TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until
+  TIMESTAMP);
+
 -- The edge caches, in one partition (scope is 'all'). record is JSON, and key is the edge's own secret. Each change
 -- sets version, and changes names the edges of the latest ones.
 CREATE TABLE IF NOT EXISTS edges (scope TEXT, name TEXT, record TEXT, key TEXT, is_draining BOOLEAN, version BIGINT
