@@ -89,7 +89,7 @@ def ask(cluster, method, path, body=None):
             break
         threading.Event().wait(1)
     expect(code < 300, f"{method} {path} answered {code}: {answer[:300]}")
-    return json.loads(answer)
+    return json.loads(answer or "{}")
 
 
 def begin(cluster, clip, name, **recipe):

@@ -1,0 +1,88 @@
+"""An intro is detected in published episodes, reviewed in the desk, and skipped in the player."""
+
+import random
+
+import pytest
+from api_calls import operate, report
+from browser import browser
+from cluster import wait_until
+from harness import running_cluster
+from pages import SITE, plays, publish, sign_up, video
+from test_console import PASSWORD
+from test_desk import SCREENSHOTS, open_desk, photograph
+from titles import WORKERS, ffmpeg
+
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
+RECIPES = {"tides-1": {}, "tides-2": {"protection": "cenc"}, "tides-3": {"protection": "cbcs"}}
+
+
+def episode(directory, number):
+    """16 shots of two seconds, each with its own notes. The five after the first `number` are the intro."""
+    frames = samples = b""
+    for shot in range(-number, 16 - number):
+        chance = random.Random(shot if 0 <= shot < 5 else f"{number} {shot}")
+        frames += chance.randbytes(48) * 12
+        for _ in range(8):
+            pitch = chance.uniform(0.04, 0.12)
+            level = chance.uniform(8, 90)
+            samples += bytes(int(128 + level * (at * pitch % 1 - 0.5)) for at in range(2000))
+    (directory / "frames").write_bytes(frames)
+    (directory / "samples").write_bytes(samples)
+    inputs = ["-f", "rawvideo", "-pix_fmt", "gray", "-s", "8x6", "-r", 6, "-i", directory / "frames"]
+    inputs += ["-f", "u8", "-ar", 8000, "-i", directory / "samples"]
+    ffmpeg(*inputs, "-vf", "scale=64:48,format=yuv420p", "-c:a", "flac", directory / f"{number}.mkv")
+    return directory / f"{number}.mkv"
+
+
+def intros(answer):
+    markers = [marker for one in answer["videos"] for marker in one["markers"] if marker["kind"] == "intro"]
+    return [(marker["from_ms"], marker["to_ms"], marker["state"]) for marker in markers]
+
+
+def test_an_intro_is_detected_reviewed_and_skipped(directory):
+    def settled():
+        answer = report(cluster, "marker", "list", "tides")
+        assert not any("problem" in one for one in answer["videos"]), answer
+        return [one["is_queued"] for one in answer["videos"]] == [False] * 3 and answer
+
+    episodes = [{"season_number": 1, "episode_number": n, "episode_id": f"tides-{n}", "title": "A"} for n in (1, 2, 3)]
+    markers = [{"kind": "credits", "from_ms": at, "to_ms": at + 4000} for at in (13_000, 20_000)]
+    markers = [{**marker, "episode_id": "tides-1"} for marker in markers]
+    series = {"video_id": "tides", "title": "Tides", "type": "series", "episodes": episodes, "markers": markers}
+    series |= {"maturity_rating": "G", "popularity": 900, "genres": ["Drama"]}
+    with running_cluster(directory, configuration=WORKERS) as cluster:
+        publish(cluster, [series], [(name, episode(directory, int(name[-1])), RECIPES[name]) for name in RECIPES])
+        found = intros(wait_until(settled, 90, "the season is analysed"))
+        assert found == [(2000 * n, 2000 * n + 10_000, "detected") for n in (1, 2, 3)]
+        report(cluster, "marker", "dismiss", "tides-1", "intro")
+        report(cluster, "marker", "accept", "tides-2", "intro")
+        report(cluster, "marker", "detect", "tides")
+        wait_until(settled, 90, "the season is analysed again")
+        assert "dismissed" in operate(cluster, "marker", "list", "tides-1")
+
+        cluster.hire("eve", "content", PASSWORD)
+        with browser(1280, 800) as device:
+            open_desk(device, "eve", "/title?id=tides")
+            device.click("button", "View intro S1:E2")
+            device.until(video("video.currentTime == 4"))
+            photograph(device, "markers", 2200)
+            device.click("button", "Accept intro S1:E1")
+            device.find("button", "Dismiss intro S1:E1")
+            device.resize(1280, 800)
+            skips_all_but_the_last_scene(device)
+
+
+def skips_all_but_the_last_scene(device):
+    sign_up(device)
+    device.open(f"{SITE}/title/tides")
+    device.click("link", "Play…")
+    plays(device)
+    device.run(video("video.pause()"))
+    for start, name, end in (3, "Skip intro", 12), (14, "Skip credits", 17), (21, "Skip credits", 24):
+        device.run(video(f"(video.currentTime = {start})"))
+        device.find("button", name)
+        device.screenshot(SCREENSHOTS / "skip-credits.jpg")
+        device.press("Enter")
+        device.until(video(f"video.currentTime == {end} && !document.querySelector('.prompt button')"))
+    device.run(video("void (video.currentTime = 31, video.play())"))
+    device.sees("S1:E2")
