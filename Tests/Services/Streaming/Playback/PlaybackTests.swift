@@ -248,7 +248,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         + #""manifests":{"dash":"http://10.0.0.1:8080/media/a1/m.mpd","hls":"http://10.0.0.1:8080/media/a1/m.m3u8"},"#
         + #""variants":[{"bitrate":800,"codec":"h264","#
         + #""manifest_url":"http://10.0.0.1:8080/media/a1/v0.m3u8"}],"#
-        + #""audio_tracks":[{"language":"en","format":"aac"}],"subtitle_tracks":[]}"#)
+        + #""audio_tracks":[{"language":"en","format":"aac"}],"subtitle_tracks":[],"chapters":[]}"#)
     setup.store.rows["encodes"] = nil
     #expect(throws: WatchRefusal.noVideo) {
       try setup.loop.run { try await service.encodes.encoding("v", reached: Arrival(address: "")).json }
