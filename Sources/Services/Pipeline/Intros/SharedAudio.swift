@@ -14,7 +14,7 @@ struct SharedAudio {
   private static let minVotes = 8
   /// A key that is more frequent comes from silence or a steady tone.
   private static let maxKeyRepeats = 48
-  /// Of a hash's 32 bits. Unrelated audio differs in about 15.
+  /// A hash has 32 bits. Unrelated audio differs in about 15.
   private static let maxDifferentBits = 9
   private static let minHashes = 32
   /// -70 dBFS.
