@@ -19,8 +19,13 @@ from intro_seasons import RATE, Recordings, Scene, Season, span
 SEASONS = {
     "tuning": [("recap scene", 5), ("lead-in pilot", 5), ("montage", 5), ("bare recap montage", 5)],
     "held-out": [
-        ("scene", 3), ("montage", 6), ("recap scene", 12), ("lead-in pilot", 7), ("recap montage", 7),
-        ("lead-in scene", 6), ("bare recap montage", 4),
+        ("scene", 3),
+        ("montage", 6),
+        ("recap scene", 12),
+        ("lead-in pilot", 7),
+        ("recap montage", 7),
+        ("lead-in scene", 6),
+        ("bare recap montage", 4),
     ],
 }
 FOOTAGE_SECONDS = 2
