@@ -152,13 +152,15 @@ public final class Repairs {
   }
 
   /// Whether a slot's last job has ended and its pause is over. The pause grows with failures, and with the time that
-  /// the job took.
+  /// the job took. A node that is behind does not wait that long for its first retry, which has only the ranges left.
   private func isFree(_ slot: inout Slot) -> Bool {
     let now = context.world.clock.now
     if let job = slot.job {
       guard job.isDone else { return false }
       slot.failedJobs = job.failures.isEmpty ? 0 : min(slot.failedJobs + 1, 3)
-      slot.notBefore = now + max(context.configuration.minPause * (1 << slot.failedJobs), job.workTime)
+      var rest = job.workTime
+      if case .missedWrites(isRetry: false) = job.cause, slot.failedJobs > 0 { rest = .zero }
+      slot.notBefore = now + max(context.configuration.minPause * (1 << slot.failedJobs), rest)
       slot.job = nil
     }
     return now >= slot.notBefore
