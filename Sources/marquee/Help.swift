@@ -62,11 +62,10 @@ enum Help {
     Group(
       title: "Publish content",
       topics: [
-        Topic("encode shots", "Encode and publish a video; list its shots"),
+        Topic("encode shots marker", "Encode and publish; list shots; review intros"),
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
         Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
-        Topic("marker", "Detect and review intros and credits"),
         Topic("licence collection", "Set licence windows; choose the home page's rows"),
       ]),
     Group(
