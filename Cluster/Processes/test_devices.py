@@ -56,7 +56,8 @@ LATE_TRACKS = """async ([{NativeEngine}, {Subtitles}, {languageMenu}]) => {
     audioTracks: list(), textTracks: list(), webkitCurrentPlaybackTargetIsWireless: true,
     append() {}, removeAttribute() {},
   })
-  const link = {text: () => '<MPD mediaPresentationDuration="PT9S"/>', bytes: url => window.drawn = url}
+  const bytes = url => new TextEncoder().encode(window.drawn = url)
+  const link = {text: () => '<MPD mediaPresentationDuration="PT9S"/>', bytes}
   const engine = new NativeEngine(video, link, new AbortController().signal)
   await engine.load({manifests: {}, available_tracks: {video: []}}, 0, sounds => sounds[0])
   engine.tracks.subtitles = [

@@ -55,7 +55,9 @@ export class Subtitles {
     fill(this.element)
     const shown = track ?? tracks.subtitles.find(one => one.role === "forced-subtitle" && one.language === sound?.language)
     this.#shown = shown
-    if (!shown) return this.#setMode()
+    // A receiver loads its own subtitles, so it need not wait for ours.
+    this.#setMode()
+    if (!shown) return
     this.#loading = new AbortController()
     const signal = AbortSignal.any([this.engine.signal, this.#loading.signal])
     const file = await this.#load(shown, signal)
