@@ -9,6 +9,10 @@ from cluster import ROOT, address, expect, load_schemas, request
 SITE = f"http://{address(1)}:8080"
 
 
+def without_comments(script):
+    return re.sub(rb"(?m)^ *(// .*|/\*\*(?s:.*?)\*/)", lambda found: b"\n" * found[0].count(b"\n"), script)
+
+
 def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(directory):
     def ask(method, path, cookie="", body=None, origin=SITE):
         return request(method, f"{SITE}/api/v1/browser/{path}", body, headers={"Origin": origin, "Cookie": f"a=b; {cookie}"})
@@ -21,7 +25,7 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         for file in (ROOT / "Sources" / "UI" / "Site").rglob("*.*"):
             if file.suffix not in (".html", ".md"):
                 status, headers, packed = request("GET", f"{SITE}{folder}/{file.relative_to(ROOT / 'Sources' / 'UI' / 'Site')}", headers={"Accept-Encoding": "br, gzip"})
-                served = re.sub(rb"(?m)^ *// .*", b"", file.read_bytes()) if file.suffix == ".js" else file.read_bytes()
+                served = without_comments(file.read_bytes()) if file.suffix == ".js" else file.read_bytes()
                 expect(status == 200 and gzip.decompress(packed) == served and "immutable" in headers["Cache-Control"], f"{file}: {status}")
         for path in re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M):
             expect(request("GET", SITE + re.sub("(?<=.)/$", "/film", path))[::2] == (200, page), f"{path} is no page")
