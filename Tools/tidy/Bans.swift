@@ -90,6 +90,10 @@ let houseBans: [Ban] = [
     advice: "read World's Clock", folders: nodeFolders + ["Tests/"],
     allowed: ["Sources/Ground/Loop/", "Tests/Ground/Loop/"]),  // the real side of the seam, and its test
   Ban(
+    name: "a test's time limit", patterns: [.text("timeLimit(")],
+    advice: "it counts the wait for other tests too; the test runner stops a test that makes no progress",
+    folders: ["Tests/"]),
+  Ban(
     name: "an unchecked promise to the compiler",
     patterns: [.text("@unchecked Sendable"), .text("nonisolated(unsafe)")],
     advice: "keep it on one loop, or make it Sendable by its parts", folders: allFolders,

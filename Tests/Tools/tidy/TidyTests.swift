@@ -116,6 +116,7 @@ private let importTable = ModuleRule.table(
     ("let a = Int.random(in: b)", "Sources/Store/Model/Data/A.swift", "system randomness"),
     ("let a = b.shuffled()", "Cluster/Simulation/Simulator/A.swift", "system randomness"),
     ("let a = ContinuousClock.now", "Sources/Node/A.swift", "the wall clock"),
+    ("@Test(.timeLimit(.minutes(1))) func a() {}", "Tests/Node/A.swift", "a test's time limit"),
     (
       "final class A: @unchecked Sendable {}", "Sources/Store/Model/Data/A.swift",
       "an unchecked promise to the compiler"
