@@ -152,7 +152,9 @@ class Screen {
     const prepare = () => this.#castVideo ?? this.play(video.played.length ? video.currentTime : undefined, video)
     const cast = !this.isDownload && castButton(engine, Boolean(playback.manifest.drm), prepare)
     const episodes = episode && !this.isDownload && orSay(() => showEpisodes(this.id, episode.episode_id))
-    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next, episodes, cast}),
+    // Subtitles come after the controls, whose shade would dim them.
+    const bar = controls(engine, {subtitles, stats, thumbnails, next, episodes, cast})
+    this.#stage.append(bar, subtitles.element, stats,
       prompts(engine, playback, {next, cover: this.cover, leave: this.leave, again: () => this.play(0)}))
     this.#wake()
     const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`
