@@ -17,11 +17,15 @@ RECIPES = {"tides-1": {}, "tides-2": {"protection": "cenc"}, "tides-3": {"protec
 
 
 def episode(directory, number):
-    """16 shots of two seconds, each with its own notes. The five after the first `number` are the intro."""
+    """16 parts of two seconds, each with its own notes. The five after the first `number` are the intro.
+
+    The next three are one shot, which the encoder divides, and the intro's music ends under it.
+    """
     frames = samples = b""
-    for shot in range(-number, 16 - number):
-        chance = random.Random(shot if 0 <= shot < 5 else f"{number} {shot}")
-        frames += chance.randbytes(48) * 12
+    for part in range(-number, 16 - number):
+        shot = 5 if 5 <= part < 8 else part
+        frames += random.Random(shot if 0 <= shot < 5 else f"{number} {shot}").randbytes(48) * 12
+        chance = random.Random(part if 0 <= part < 6 else f"{number} {part}")
         for _ in range(8):
             pitch = chance.uniform(0.04, 0.12)
             level = chance.uniform(8, 90)

@@ -58,6 +58,6 @@ extension Command {
       }
     }
     let columns = ["episode", "id", "kind", "from", "to", "state"]
-    return CommandResult(answer, TextTable.text(columns, rows, orElse: "this title has no encoded video"))
+    return CommandResult(answer, TextTable.text(columns, rows, orElse: "this title has no encoded video yet"))
   }
 }

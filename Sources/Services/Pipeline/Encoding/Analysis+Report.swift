@@ -44,7 +44,9 @@ extension Analysis {
 
   func report(_ chosen: [[Take]], _ findings: Findings, of job: JobRecord, cost: Cost, remarks: [Remark]) -> Report {
     var report = Report(videoID: job.videoID, title: job.title, recipe: plan.recipe, rate: plan.timeline.rate.double)
-    report.shots = shots.map { Report.Shot(frames: $0.frames, spatial: $0.spatial, temporal: $0.temporal) }
+    report.shots = shots.map {
+      Report.Shot(frames: $0.frames, spatial: $0.spatial, temporal: $0.temporal, continues: $0.continues)
+    }
     report.rungs = chosen.indices.map { rung($0, of: chosen, findings) }
     report.cost = Cost.Part.allCases.map { ($0.rawValue, cost.seconds[$0, default: 0]) }
     (report.remarks, report.activePicture) = (remarks, activePicture)

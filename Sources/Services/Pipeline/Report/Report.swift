@@ -8,9 +8,14 @@ public struct Report: Sendable {
     var frames: Range<Int>
     var spatial: Double
     var temporal: Double
+    /// A later part of a long shot that was divided.
+    var continues: Bool
 
-    public init(frames: Range<Int>, spatial: Double, temporal: Double) {
-      (self.frames, self.spatial, self.temporal) = (frames, spatial, temporal)
+    public init(frames: Range<Int>, spatial: Double, temporal: Double, continues: Bool = false) {
+      self.frames = frames
+      self.spatial = spatial
+      self.temporal = temporal
+      self.continues = continues
     }
   }
 
@@ -145,7 +150,7 @@ public struct Report: Sendable {
       let shot = shots[number]
       return .object([
         "first_frame": .integer(Int64(shot.frames.lowerBound)), "frames": .integer(Int64(shot.frames.count)),
-        "spatial": rounded(shot.spatial), "temporal": rounded(shot.temporal),
+        "spatial": rounded(shot.spatial), "temporal": rounded(shot.temporal), "continues": .bool(shot.continues),
       ])
     }
     for number in rungs.indices {

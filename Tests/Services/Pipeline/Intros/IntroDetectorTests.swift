@@ -74,6 +74,15 @@ import Testing
     #expect(sections([episode(1), episode(2), empty, silence]).isEmpty)
   }
 
+  @Test func thePartsOfALongShotMakeNoCuts() {
+    let frames = [0..<30, 30..<60, 60..<107, 107..<155, 155..<202]
+    let flagged = zip(frames, [false, false, false, true, true]).map { EncodedShot(frames: $0, continues: $1) }
+    #expect(EncodedShot.cuts(of: flagged) == [0, 30, 60, 202])
+    let unflagged = frames.map { EncodedShot(frames: $0, continues: nil) }
+    #expect(EncodedShot.cuts(of: unflagged) == [0, 60, 202])
+    #expect(EncodedShot.cuts(of: []).isEmpty)
+  }
+
   @Test func anEpisodeHasAtMostFourNeighbours() {
     #expect(IntroDetector.neighbours(of: 0, inSeasonOf: 1).isEmpty)
     #expect(IntroDetector.neighbours(of: 0, inSeasonOf: 99) == [1, 2, 3, 4])

@@ -96,8 +96,11 @@ struct Fingerprinter {
     guard let report = try? JSON(parsing: bytes), let rate = report["frame_rate"]?.number, rate > 0,
       let shots = report["shots"]?.array, shots.contains(where: { ($0["spatial"]?.number ?? 0) > 0 })
     else { return [] }
-    let frames: [JSON?] = shots.map { $0["first_frame"] } + [report["frames"]]
-    return frames.compactMap { $0?.number }.map { Int($0 * 1000 / rate) }
+    let encoded = shots.compactMap { shot -> EncodedShot? in
+      guard let first = shot["first_frame"]?.number, let count = shot["frames"]?.number, count > 0 else { return nil }
+      return EncodedShot(frames: Int(first)..<Int(first + count), continues: shot["continues"]?.bool)
+    }
+    return EncodedShot.cuts(of: encoded).map { Int(Double($0) * 1000 / rate) }
   }
 
   private static func bytes(of fingerprint: EpisodeFingerprint) -> [UInt8] {

@@ -9,6 +9,7 @@ import Web
 struct MarkerRoutes {
   private static let path = "/api/v1/catalog/{video_id}/markers"
   private static let videosPerRead = 64
+  private static let delay = "A change takes a few seconds to reach every node."
 
   let context: EncodingContext
 
@@ -50,7 +51,9 @@ struct MarkerRoutes {
 
   private func slot(_ request: WebRequest) throws(Problem) -> Shelf.Slot {
     guard context.shelf.isWhole else { throw Shelf.notReady }
-    guard let slot = context.shelf[request.parameters["video_id"] ?? ""] else { throw Shelf.noTitle }
+    guard let slot = context.shelf[request.parameters["video_id"] ?? ""] else {
+      throw Problem(404, "no-title", "No such title", "No title has this video_id. \(Self.delay)")
+    }
     return slot
   }
 
@@ -86,7 +89,8 @@ struct MarkerRoutes {
   private func queue(_ ids: [String]) async throws {
     try context.require(.markerDetection, for: "Detecting intros")
     guard ids.contains(where: { context.shelf.series(of: $0) != nil }) else {
-      throw Problem.badRequest("Detection compares a season's episodes. Name a series that has encoded episodes.")
+      throw Problem.badRequest(
+        "Detection compares a season's episodes. Name a series that has encoded episodes. \(Self.delay)")
     }
     for id in ids { try await context.detectionQueue.add(id) }
   }
@@ -102,7 +106,7 @@ struct MarkerRoutes {
     let markers = detection.markers(ofEncode: try encode?.jobID)
     guard var marker = markers.first(where: { $0.marker.kind == kind.rawValue }) else {
       throw Problem.badRequest(
-        "This video has no detected \(kind.rawValue). Name an episode that has, or add a marker to the title.")
+        "Nothing was detected as its \(kind.rawValue). Give an episode's ID from the list of markers, or add a marker.")
     }
     marker.state = decision.isAccepted ? .accepted : .dismissed
     try await context.detections.put(decision: marker, on: kind, of: id)
