@@ -16,13 +16,15 @@ struct CueListReader {
   private var isNumbered = false
   /// Whether the last cue has no valid times. It gets no text, and so is not published.
   private var isSkipping = false
+  /// The last cue's number, if it has one.
+  private var number: Int?
+  private var skipped = SkippedCues()
 
   private init(isWebVTT: Bool) { self.isWebVTT = isWebVTT }
 
   static func cues(_ lines: [Line]) -> CueList {
     var reader = CueListReader(isWebVTT: lines.first { !$0.isBlank }?.bytes.starts(with: "WEBVTT".utf8) == true)
     var isInComment = false
-    var skipped = SkippedCues()
     for line in lines {
       if let cue = timing(line.bytes) {
         reader.start(cue)
@@ -33,21 +35,34 @@ struct CueListReader {
       if isInComment { continue }
       guard !reader.isMeantAsTiming(line) else {
         let found = line.bytes.prefix(60).text
-        skipped.add(SubtitleFailure(line, "has no valid times: \"\(found)\"; a time is written as 00:01:02,500"))
+        reader.skipped.add(
+          SubtitleFailure(line, "has no valid times: \"\(found)\"; a time is written as 00:01:02,500"))
         reader.start(nil)
         continue
       }
       reader.pending.append(line)
     }
     reader.finishCue()
-    return CueList(cues: reader.cues, skipped: skipped)
+    return CueList(cues: reader.cues, skipped: reader.skipped)
   }
 
   private mutating func start(_ cue: Cue?) {
-    removeIdentifier()
+    let next = removeIdentifier()?.integer
+    if let number, let next { skipCuesWithoutTimes(after: number, before: next) }
+    number = next
     finishCue()
     cues.append(cue ?? Cue(start: 0, end: 0))
     isSkipping = cue == nil
+  }
+
+  /// A cue that has lost its timing line shows by the gap in the numbers. It would otherwise be the last cue's text.
+  private mutating func skipCuesWithoutTimes(after last: Int, before next: Int) {
+    let starts = pending.indices.dropFirst().filter { index in
+      guard pending[index - 1].isBlank, let number = pending[index].integer else { return false }
+      return number > last && number < next && pending.dropFirst(index + 1).first?.isBlank == false
+    }
+    for index in starts { skipped.add(SubtitleFailure(pending[index], "begins a cue that has no times")) }
+    if let first = starts.first { pending.removeSubrange(first...) }
   }
 
   private static func timing(_ line: Bytes) -> Cue? {
@@ -81,14 +96,15 @@ struct CueListReader {
     let digits = line.bytes.count(where: \.isDigit)
     let hasArrow = line.bytes.indices.contains { line.bytes[$0...].starts(with: "-->".utf8) }
     if hasArrow, digits >= 10 { return true }
-    let startsCue = pending.last.map { $0.isBlank || $0.isNumber } ?? cues.isEmpty
+    let followsName = isWebVTT && pending.dropLast().last?.isBlank == true
+    let startsCue = pending.last.map { $0.isBlank || $0.isNumber || followsName } ?? cues.isEmpty
     guard startsCue, line.bytes.first?.isDigit == true else { return false }
     return hasArrow || (colons >= 2 && digits >= 8 && (!cues.isEmpty || pending.last?.isNumber == true))
   }
 
   /// Removes the next cue's number or name from the end of the pending lines, but not a number that is dialogue.
-  private mutating func removeIdentifier() {
-    guard let index = pending.lastIndex(where: { !$0.isBlank }) else { return }
+  private mutating func removeIdentifier() -> Line? {
+    guard let index = pending.lastIndex(where: { !$0.isBlank }) else { return nil }
     if cues.isEmpty { isNumbered = pending[index].isNumber }
     let touchesTiming = index == pending.count - 1
     let followsBlank = index > 0 && pending[index - 1].isBlank
@@ -99,7 +115,7 @@ struct CueListReader {
       } else {
         (isWebVTT || pending[index].isNumber) && touchesTiming && followsBlank
       }
-    if isIdentifier { pending.remove(at: index) }
+    return isIdentifier ? pending.remove(at: index) : nil
   }
 
   private mutating func finishCue() {

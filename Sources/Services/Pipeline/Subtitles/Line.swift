@@ -17,6 +17,7 @@ struct Line {
     let digits = bytes.last == UInt8(ascii: ".") ? bytes.dropLast() : bytes
     return !digits.isEmpty && digits.allSatisfy(\.isDigit)
   }
+  var integer: Int? { isNumber ? Int(bytes.prefix(while: \.isDigit).text) : nil }
 
   /// Splits at LF, CR LF and CR, and at the CR CR LF of a file that was converted twice.
   static func split(_ text: String) -> [Line] {

@@ -102,6 +102,16 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
     #expect(published.webVTT == file.webVTT)
   }
 
+  @Test(arguments: [
+    "WEBVTT\n\na\n00:01.000 --> 00:02.000\nOne\n\nb\n00:00:03.000 -- 00:00:04.000\nLost\n\nc\n",
+    "1\n00:01,0 --> 00:02,0\nOne\n\n2\nLost\n\n3\n",
+  ])
+  func aCueWithoutTimesIsNotTheTextOfTheOneBefore(start: String) throws {
+    let text = start + "00:03.250 --> 00:04.500\nTwo"
+    #expect(try cues(text) == Self.two)
+    #expect(try SubtitleFile(Array(text.utf8), language: "en").skippedCues?.hasPrefix("1 unreadable cue") == true)
+  }
+
   @Test func aFileOfMostlyDamagedCuesIsRefused() {
     let damaged = String(repeating: "\n\n00:00:03:12 --> 00:00:04:00\nLost", count: 2)
     let failure = #expect(throws: SubtitleFailure.self) { try cues(Self.two[0] + damaged) }
