@@ -22,9 +22,12 @@ struct NameTokens {
       let start = at
       let first = characters[at]
       at += 1
-      guard first.isLetter || first.isNumber else { continue }
+      // Word processors and some scrapers write 2×08 for 2x08.
+      let followsDigit = start > 0 && characters[start - 1].isASCIIDigit
+      let isTimes = first == "×" && followsDigit && at < characters.count && characters[at].isASCIIDigit
+      guard first.isLetter || first.isNumber || isTimes else { continue }
       while at < characters.count, Self.continuesRun(characters[at], after: first) { at += 1 }
-      let text = String(characters[start..<at]).lowercased()
+      let text = isTimes ? "x" : String(characters[start..<at]).lowercased()
       let number = first.isASCIIDigit && text.utf8.count <= 9 ? Int(text) : nil
       tokens.append(Token(text: text, gap: String(characters[gapStart..<start]), range: start..<at, number: number))
       gapStart = at

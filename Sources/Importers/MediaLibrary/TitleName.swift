@@ -71,7 +71,8 @@ struct TitleName {
     if start < tokens.count, let open = title.lastIndex(of: "("), !title[open...].contains(")") {
       title = title[..<open]
     }
-    title = title.drop { " -–_".contains($0) }
+    // Right-to-left systems put directional marks around the separator.
+    title = title.drop { " -–_\u{200E}\u{200F}".contains($0) }
     while let last = title.last, " -–_(".contains(last) || (start < tokens.count && last == ".") { title.removeLast() }
     return title.contains(" ") ? title.singleLine : spaced(title)
   }

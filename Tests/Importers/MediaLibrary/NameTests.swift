@@ -28,6 +28,7 @@ import Testing
     ("Show S01E02 The Ferry", "1 2 The Ferry"), ("Show.s01.e02.Low.Water.1080p.WEB-DL.x264-GRP", "1 2 Low Water"),
     ("Show 2x05 - The Ferry", "2 5 The Ferry"), ("Show Season 3 Episode 9 - Tide", "3 9 Tide"), ("S01xE02", "1 2 -"),
     ("S01E04 7-45-10 [Bluray-1080p]", "1 4 7-45-10"), ("Show.S01E01-02.Low.Water", "1 1-2 Low Water"),
+    ("Show 2×08 - Times", "2 8 Times"), ("\u{200F}Show S02E09\u{200E} - שלום", "2 9 שלום"),
     ("1x03 - 1x04 - Tide", "1 3-4 Tide"), ("Show-s09e14-720p", "9 14 -"), ("S01E250.x264", "1 250 -"),
     ("07 - 12 Boats", "- 7 12 Boats"), ("02-03 - Tide", "- 2-3 Tide"), ("4-12 - Tide", "4 12 Tide"),
     ("[Group] Show 2 - 136v2 (HEVC 1080p)", "- 136 -"), ("[Group][Show][04][1920x1080][E503A1F2]", "- 4 -"),
