@@ -7,7 +7,9 @@ import Loop
 import World
 
 enum AccessLogFile {
-  static func output(in dataDirectory: String, clock: any Clock & Timers) throws -> LogOutput {
+  private static let warningInterval = Duration.seconds(60)
+
+  static func output(in dataDirectory: String, clock: any Clock & Timers, log: Logger) throws -> LogOutput {
     let folder = "\(dataDirectory)/access-log"
     try Files.makeFolders(folder)
     let path = "\(folder)/access.jsonl"
@@ -17,10 +19,17 @@ enum AccessLogFile {
       throw CommandFailure("cannot open \(path): \(Files.reason(errno)); fix that, or turn logging.access_log off")
     }
     let rotation = LogRotation(path: path, descriptors: [descriptor])
-    let writer = BackgroundWriter(to: descriptor, maxBytes: LogOutput.maxWaitingBytes) { rotation?.rotateIfFull() }
-    return LogOutput(to: writer, timers: clock, waitsForLines: false) { count in
+    let writer = BackgroundWriter(to: descriptor, maxBytes: LogOutput.maxWaitingBytes) { rotation?.prepare() }
+    let output = LogOutput(to: writer, timers: clock, waitsForLines: false) { count in
       let time = CivilTime.timestampText(milliseconds: clock.wallMilliseconds, separator: "T")
       return JSON.object(["time": .string(time), "dropped_lines": .integer(Int64(count))]).text + "\n"
     }
+    var nextWarning = clock.now
+    output.onDrop = {
+      guard clock.now >= nextWarning else { return }
+      nextWarning = clock.now + warningInterval
+      log.warning("the access log drops lines; check whether its disk is full or slow", ["path": path])
+    }
+    return output
   }
 }

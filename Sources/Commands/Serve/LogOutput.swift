@@ -16,7 +16,7 @@ final class LogOutput {
   private static let standardError: BackgroundWriter = {
     atexit { LogOutput.standardError.wait(milliseconds: 1000) }
     let rotation = LogRotation()
-    return BackgroundWriter(to: STDERR_FILENO, maxBytes: maxWaitingBytes) { rotation?.rotateIfFull() }
+    return BackgroundWriter(to: STDERR_FILENO, maxBytes: maxWaitingBytes) { rotation?.prepare() }
   }()
 
   let writer: BackgroundWriter
@@ -24,6 +24,8 @@ final class LogOutput {
   private let waitsForLines: Bool
   private let noteOfDropped: (_ lines: Int) -> String
   private var droppedLines = 0
+  /// Called when it begins to drop lines.
+  var onDrop: () -> Void = {}
 
   /// - Parameter noteOfDropped: makes the line that takes the place of those that were dropped.
   init(
@@ -40,7 +42,10 @@ final class LogOutput {
     let keepsUp = writer.progress == nil
     guard droppedLines == 0, writer.append(line) else {
       droppedLines += 1
-      if droppedLines == 1 { reportDroppedLater() }
+      if droppedLines == 1 {
+        onDrop()
+        reportDroppedLater()
+      }
       return
     }
     if keepsUp, waitsForLines { writer.wait(milliseconds: Self.patienceMilliseconds) }

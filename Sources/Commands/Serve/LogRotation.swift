@@ -26,16 +26,28 @@ struct LogRotation {
     self.descriptors = descriptors
   }
 
-  func rotateIfFull() {
-    var status = stat()
-    guard unsafe fstat(descriptors[0], &status) == 0, status.st_size >= Self.maxBytes else { return }
-    // Nothing is renamed unless there is a new file to write to.
-    let fresh = "\(path).new"
-    let descriptor = unsafe open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o644)
+  /// Rotates a full file, and replaces one that somebody has moved or deleted.
+  func prepare() {
+    var written = stat()
+    var named = stat()
+    guard unsafe fstat(descriptors[0], &written) == 0 else { return }
+    if unsafe stat(path, &named) != 0 || named.st_ino != written.st_ino {
+      switchFile(to: path, flags: 0) {}
+    } else if written.st_size >= Self.maxBytes {
+      let fresh = "\(path).new"
+      switchFile(to: fresh, flags: O_TRUNC) {
+        let names = [fresh, path] + (1...Self.olderFiles).map { "\(path).\($0)" }
+        for (from, to) in zip(names, names.dropFirst()).reversed() { unsafe rename(from, to) }
+      }
+    }
+  }
+
+  /// - Parameter opened: runs only if there is a new file to write to.
+  private func switchFile(to name: String, flags: Int32, opened: () -> Void) {
+    let descriptor = unsafe open(name, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC | flags, 0o644)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
-    let names = [fresh, path] + (1...Self.olderFiles).map { "\(path).\($0)" }
-    for (from, to) in zip(names, names.dropFirst()).reversed() { unsafe rename(from, to) }
+    opened()
     for target in descriptors {
       // dup2 clears close-on-exec.
       let flags = fcntl(target, F_GETFD)

@@ -102,7 +102,8 @@ enum NodeProcess {
     roleSource = node
     let process = ProcessReader(clock: loop, folder: configuration.dataDirectory)
     let accessLog =
-      try configuration.logging.hasAccessLog ? AccessLogFile.output(in: configuration.dataDirectory, clock: loop) : nil
+      try configuration.logging.hasAccessLog
+      ? AccessLogFile.output(in: configuration.dataDirectory, clock: loop, log: log) : nil
     defer { accessLog?.flush() }
     let services = try NodeServices(
       node: node, modules: modules, process: { process.figures }, secretLine: SecretFile.line,
