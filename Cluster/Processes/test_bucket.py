@@ -16,6 +16,7 @@ from pathlib import Path
 import harness
 import pytest
 from cluster import TOOLS, cqlsh, expect, wait_until
+from live_files import find_files
 from peer_software import PEERS
 from command_line import private_file
 from test_bad_clips import encode, load_schema
@@ -120,7 +121,7 @@ def test_a_bucket_has_whole_files_or_none(directory):
             name = add_large_title(media)
             wait_until(lambda: name in objects(), 120, "the scrub puts it into the bucket")
             expect(not wire.doomed, "nothing was cut")
-            wait_until(lambda: not any(file.is_file() for file in bucket.glob(".sgwtmp/**/*")), 30, "no part is left")
+            wait_until(lambda: not find_files(bucket / ".sgwtmp", "*"), 30, "no part is left")
 
 
 def ask_minio(path, *words, service="s3"):

@@ -12,6 +12,7 @@ import pytest
 from cluster import MARQUEE, TOOLS, address, request, wait_until
 from command_line import private_file
 from encode_tasks import task_records
+from live_files import find_files
 from test_bad_clips import load_schema
 from test_bucket import SERVER, ask_minio, minio
 from test_sources import shared_folder, start_in_place
@@ -168,9 +169,8 @@ def nodes_with_a_whole_copy(cluster, title):
     found = set()
 
     def is_over():
-        found.update(
-            file.relative_to(cluster.directory).parts[0] for file in cluster.directory.glob("**/pieces/*/clip")
-        )
+        copies = find_files(cluster.directory, "pieces/*/clip")
+        found.update(file.relative_to(cluster.directory).parts[0] for file in copies)
         return title.job()["state"] in ("published", "failed")
 
     wait_until(is_over, 600, "the job ends")
@@ -227,7 +227,7 @@ def test_trial_encodes_are_deleted_before_an_encrypted_title_is_assembled(direct
         title = Title(cluster, directory / "film.mp4", protection="cenc")
 
         def pieces(ending):
-            return list(cluster.directory.glob(f"**/pieces/*/*.{ending}"))
+            return find_files(cluster.directory, f"pieces/*/*.{ending}")
 
         wait_until(lambda: pieces("t[0-9]*"), 120, "there are trial encodes")
         wait_until(lambda: title.job().get("stage") in ("packaging", "thumbnails", "qc"), 120, "the second pass ends")
