@@ -21,6 +21,7 @@ final class FailureService: Service {
     let failures = RecentFailures(sinceMilliseconds: node.world.clock.wallMilliseconds)
     recording.failures = failures
     recording.accessLog = accessLog
+    recording.canary = node.metadata.snapshot.local.hostID
     if !node.configuration.externalStore.isEnabled {
       recording.troubledReplicas = TroubledReplicas(node: node).describe
     }

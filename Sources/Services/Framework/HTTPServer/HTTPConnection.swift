@@ -181,9 +181,7 @@ final class HTTPConnection: StreamHandler {
     if !hasRoom {
       return answer(listener.dispatcher.busy("Too many concurrent requests from your IP address.", head: head))
     }
-    if isTurnedAway {
-      return answer(listener.dispatcher.busy("Too many connections are open: try another node.", head: head))
-    }
+    if isTurnedAway { return answer(listener.dispatcher.turnAway(head)) }
     switch listener.dispatcher.decide(head, connections: listener.use) {
     case .answer(let response):
       isExpendable = response.isShed

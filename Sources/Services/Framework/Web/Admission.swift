@@ -45,6 +45,8 @@ final class Admission {
     return false
   }
 
+  func noteShed(_ priority: Priority) { scheduler.meter.noteShed(priority) }
+
   /// Each class may always hold a sixteenth of the connections, and more while enough stay free for those above it.
   private func hasConnection(for priority: Priority, _ connections: ConnectionUse) -> Bool {
     guard held[Int(priority.rawValue)] >= max(16, connections.limit / 16) else { return true }

@@ -283,9 +283,15 @@ public final class Dispatcher {
     counted("refused", completed(Problem(refusal).response), head, route: findRoute(head))
   }
 
-  /// The answer where the node has too much to do for any request.
+  /// The answer where a limit on connections refuses any request.
   public func busy(_ detail: String, head: RequestHead) -> WebResponse {
     counted("refused", completed(shed(.busy(detail))), head, route: findRoute(head))
+  }
+
+  /// The answer on a connection beyond the listener's limit. Unlike one client's own limit, that is overload.
+  public func turnAway(_ head: RequestHead) -> WebResponse {
+    admission.noteShed(findRoute(head)?.priority ?? .browsing)
+    return busy("Too many connections are open: try another node.", head: head)
   }
 
   private func shed(_ problem: Problem) -> WebResponse {

@@ -23,7 +23,7 @@ private final class Lines: LogSink {
   private let failures = RecentFailures(sinceMilliseconds: 0, maxBytes: RecordingTests.maxBytes)
   private let lines = Lines()
 
-  private func makeSite() -> Site {
+  private func makeSite(canary: UUID? = nil) -> Site {
     func route(_ name: String, throwing error: (any Error)?) -> Route {
       Route(
         .get, "/\(name)/{path...}", access: .user, operation: name, summary: "",
@@ -35,6 +35,7 @@ private final class Lines: LogSink {
     }
     var options = DispatcherOptions()
     options.recording.failures = failures
+    options.recording.canary = canary
     options.recording.accessLog = { [lines] in lines.all.append($0) }
     options.recording.troubledReplicas = { ["10.0.0.3 is slow"] }
     options.gate = { _, route in route.operation == "shed" ? Problem.busy("Later.").response : nil }
@@ -70,6 +71,15 @@ private final class Lines: LogSink {
     #expect(find(account: Site.userID).failures.map { $0.requestID } == [id])
     let replicas = path == "/store/a" ? ["10.0.0.3 is slow"] : []
     #expect(find(id: id).failures.first?.replicas == replicas)
+  }
+
+  @Test func theCanaryIsNoAccountAndStaysOutOfTheAccessLog() throws {
+    let site = makeSite(canary: UUID(Site.userID))
+    for path in ["/good/a", "/store/a"] { _ = try site.get(path, "Authorization: Bearer \(site.token())") }
+    #expect(lines.all.isEmpty)
+    let failure = try #require(find().failures.first)
+    #expect(failure.account == nil)
+    #expect(failure.cause.hasPrefix("The node's canary probe failed. "))
   }
 
   @Test func aForgedTokenNamesNoAccount() throws {

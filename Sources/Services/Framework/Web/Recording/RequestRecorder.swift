@@ -12,6 +12,8 @@ public struct RecordingOptions {
   public var accessLog: ((String) -> Void)?
   /// Describes the nodes that are down or slow now.
   public var troubledReplicas: () -> [String] = { [] }
+  /// The subject of the node's own probes. They are no account's requests, and stay out of the access log.
+  public var canary: UUID?
 
   public init() {}
 }
@@ -41,12 +43,16 @@ final class RequestRecorder {
       durationMicroseconds: context?.began.map { clock.exactNow.microseconds(since: $0) } ?? 0, method: head?.method,
       pattern: route?.pattern ?? "", operation: route?.operation ?? "none", status: status, account: context?.userID)
     if context == nil, status != 401, let head { request.account = account(of: head) }
+    let isCanary = request.account != nil && request.account == options.canary
+    if isCanary { request.account = nil }
     if status >= 400 {
       request.problem = response.problem?.name ?? ""
       request.cause = cause(of: response, context)
+      if isCanary { request.cause.text = "The node's canary probe failed. " + request.cause.text }
       options.failures?.add(request)
       log.note(request, thrown: context?.thrown)
     }
+    if isCanary { return }
     options.accessLog?(AccessLogLine.text(request, bytes: response.lengthBytes, parent: head.flatMap(TraceParent.init)))
   }
 
