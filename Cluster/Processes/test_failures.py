@@ -38,6 +38,9 @@ def test_a_failure_is_found_by_its_id_or_account_with_and_without_a_quorum(direc
             assert [(one["request_id"], one["node"]) for one in find(cluster, word)] == [(wrong, address(2))]
         assert run(cluster, "failures", "0" * 32).returncode == 1
         assert "32 hexadecimal digits" in run(cluster, "failures", "nonsense").stderr
+        slow = ["filter", "set", "slow", "delay", "--ms", "1", "--subject"]
+        assert "No account was found" in run(cluster, *slow, "nobody@example.org").stdout
+        assert json.loads(run(cluster, *slow, EMAIL, "--json").stdout)["subject"] == tokens["user_id"]
 
         cluster.kill(3)
         cluster.wait_for_views([1], up=[1, 2])
@@ -66,6 +69,22 @@ def test_a_node_that_is_cut_off_is_asked_directly(directory):
         assert [one["node"] for one in find(cluster, missing)] == [address(2)]
 
 
+def test_an_access_log_that_is_moved_or_deleted_begins_again(directory):
+    with running_cluster(directory, 1, ACCESS_LOG) as cluster:
+        path = cluster.directory / "node-1" / "data" / "access-log" / "access.jsonl"
+
+        def logs_a_request():
+            missing = fail(1, 404, "/api/v1/nothing")
+            wait_until(lambda: path.exists() and missing in path.read_text(), 10, "the request is logged")
+
+        logs_a_request()
+        path.rename(path.with_suffix(".old"))
+        path.touch()
+        logs_a_request()
+        path.unlink()
+        logs_a_request()
+
+
 @pytest.mark.slow
 def test_a_blocked_access_log_drops_lines_and_says_so(directory):
     with running_cluster(directory, 1, ACCESS_LOG) as cluster:
@@ -78,3 +97,4 @@ def test_a_blocked_access_log_drops_lines_and_says_so(directory):
             for _ in range(8000):
                 fail(1, 404, "/api/v1/nothing")
             wait_until(lambda: b'"dropped_lines":' in (pipe.read() or b""), 30, "the log counts its dropped lines")
+            assert "the access log drops lines" in cluster.log_tail(1, 1000)

@@ -51,7 +51,10 @@ extension Command {
       all.items += page.items
       all.nextCursor = page.nextCursor
     } while all.nextCursor != nil && all.items.count < limit
-    if all.items.isEmpty { return CommandResult(all.json, "no entries were found") }
+    if all.items.isEmpty {
+      let hint = arguments.text("--operation").map { _ in "--operation needs a whole name, such as cql_truncate" }
+      return CommandResult(all.json, lines: ["no entries were found"] + (hint.map { [$0] } ?? []))
+    }
     let rows = all.items.map {
       [TextTable.time($0.atMilliseconds), "\($0.status)", $0.who, $0.operation, $0.about, $0.what ?? ""]
     }

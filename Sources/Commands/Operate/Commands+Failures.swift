@@ -37,8 +37,12 @@ extension Command {
       throw UsageFailure(
         message: "ID must be a request ID (32 hexadecimal digits), an account ID (a UUID) or an email address")
     }
-    let account = try operate(.get, "/accounts/\(inPath(word))/id", arguments, "the account", scope: "support")
-    return "&account=\(inPath(account["user_id"]?.string ?? ""))"
+    return "&account=\(inPath(try accountID(email: word, arguments)))"
+  }
+
+  static func accountID(email: String, _ arguments: Arguments) throws -> String {
+    let account = try operate(.get, "/accounts/\(inPath(email))/id", arguments, "the account", scope: "support")
+    return account["user_id"]?.string ?? ""
   }
 }
 

@@ -21,7 +21,8 @@ extension Command {
         options: [
           OptionRule(
             name: "--operation", value: "NAME", help: "An OpenAPI operation ID, such as videos (default: all)."),
-          OptionRule(name: "--subject", value: "ID", help: "Only this account's requests (default: all)."),
+          OptionRule(
+            name: "--subject", value: "ID", help: "Only this account, by ID or email address (default: all)."),
           OptionRule(name: "--percent", value: "N", help: "The percentage of requests affected (default: 100)."),
           OptionRule(name: "--ms", value: "N", help: "For delay: the delay in milliseconds."),
           OptionRule(name: "--status", value: "N", help: "For fail: the HTTP status (default: 503)."),
@@ -38,8 +39,18 @@ extension Command {
 
   private static func setFilter(_ arguments: Arguments) throws -> CommandResult {
     var members = [JSON.Member("action", .string(arguments.words[1]))]
-    for (option, name) in [("--operation", "operation"), ("--subject", "subject"), ("--to", "target")] {
+    for (option, name) in [("--operation", "operation"), ("--to", "target")] {
       if let text = arguments.text(option) { members.append(JSON.Member(name, .string(text))) }
+    }
+    var warnings: [String] = []
+    if var subject = arguments.text("--subject") {
+      // A token that an operator has made may have any subject, so an unknown email address is no error.
+      do {
+        if subject.contains("@") { subject = try accountID(email: subject, arguments) }
+      } catch {
+        warnings.append("No account was found for this email address. Only tokens with that subject are affected.")
+      }
+      members.append(JSON.Member("subject", .string(subject)))
     }
     for (option, name) in [
       ("--percent", "percent"), ("--ms", "delay_ms"), ("--status", "status"), ("--seconds", "lasts_s"),
@@ -56,7 +67,7 @@ extension Command {
     _ = try operate(.put, path, arguments, "the filter", body: .bytes(JSON.object(members).utf8))
     return CommandResult(
       JSON.object(["name": .string(arguments.words[0])]).adding(members),
-      "\(arguments.words[0]) takes effect on every node within 5 seconds")
+      lines: ["\(arguments.words[0]) takes effect on every node within 5 seconds"] + warnings)
   }
 }
 

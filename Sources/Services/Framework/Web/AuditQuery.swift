@@ -14,7 +14,7 @@ struct AuditQuery {
       RouteField("until_ms", .integer, isRequired: false, "The end of a time range, exclusive."),
       RouteField("who", .string, isRequired: false, "Only this author's entries. The prefix staff: is optional."),
       RouteField("operation", .string, isRequired: false, "Only entries of this operation."),
-      RouteField("subject", .string, isRequired: false, "Only entries whose about contains this text."),
+      RouteField("subject", .string, isRequired: false, "Only entries whose about has this text, in any case."),
       RouteField("limit", .integer, isRequired: false, "Entries per page, at most \(AuditEntry.maxPerPage)."),
       Cursors.field,
     ]
@@ -34,7 +34,7 @@ struct AuditQuery {
   init(_ query: RequestValue, nowMilliseconds: Int64) throws(Problem) {
     who = try query.optional("who")?.text()
     operation = try query.optional("operation")?.text()
-    subject = try query.optional("subject")?.text()
+    subject = try query.optional("subject")?.text().lowercased()
     limit = try query.optional("limit")?.int(in: 1...AuditEntry.maxPerPage) ?? AuditEntry.maxPerPage
     let filters = ["days_back", "from_ms", "until_ms", "who", "operation", "subject"].map { query[$0].text }
     cursors = Cursors(of: "audit " + filters.joined(separator: " "))
@@ -80,6 +80,6 @@ struct AuditQuery {
   func matches(_ entry: AuditEntry) -> Bool {
     if let who, entry.who != who, entry.who != Bearer.staffPrefix + who { return false }
     if let operation, entry.operation != operation { return false }
-    return subject.map { entry.about.contains($0) } ?? true
+    return subject.map { entry.about.lowercased().contains($0) } ?? true
   }
 }
