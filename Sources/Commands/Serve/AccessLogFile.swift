@@ -4,13 +4,16 @@ import Base
 import Glibc
 import LocalSystem
 import Loop
+import Node
 import World
 
 enum AccessLogFile {
   private static let warningInterval = Duration.seconds(60)
 
-  static func output(in dataDirectory: String, clock: any Clock & Timers, log: Logger) throws -> LogOutput {
-    let folder = "\(dataDirectory)/access-log"
+  /// Nil if the access log is off.
+  static func output(for configuration: Configuration, clock: any Clock & Timers, log: Logger) throws -> LogOutput? {
+    guard configuration.logging.hasAccessLog else { return nil }
+    let folder = "\(configuration.dataDirectory)/access-log"
     try Files.makeFolders(folder)
     let path = "\(folder)/access.jsonl"
     // O_NONBLOCK, because opening a named pipe would wait for its reader.

@@ -101,9 +101,7 @@ enum NodeProcess {
       authenticator: authenticator, onStorageFailure: storageFailed)
     roleSource = node
     let process = ProcessReader(clock: loop, folder: configuration.dataDirectory)
-    let accessLog =
-      try configuration.logging.hasAccessLog
-      ? AccessLogFile.output(in: configuration.dataDirectory, clock: loop, log: log) : nil
+    let accessLog = try AccessLogFile.output(for: configuration, clock: loop, log: log)
     defer { accessLog?.flush() }
     let services = try NodeServices(
       node: node, modules: modules, process: { process.figures }, secretLine: SecretFile.line,
