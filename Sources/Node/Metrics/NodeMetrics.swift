@@ -185,6 +185,13 @@ struct NodeMetrics {
     lines.gauge(
       "leveldb_memory_bytes", "Memory used by the block cache, filters and memtables.", Int(clamping: shape.memoryBytes)
     )
+    lines.gauge("partition_filter_bytes", "Memory used by SSTables' Bloom filters.", Int(clamping: shape.filterBytes))
+    lines.counter("partition_filters_built_total", "Bloom filters built for SSTables.", store.filtersBuilt)
+    lines.counter(
+      "partition_filter_skips_total", "SSTables that reads skipped because of a Bloom filter.", store.filterSkips)
+    lines.counter(
+      "partition_filter_absent_total", "Seeks for a partition in an SSTable that lacks it and has no Bloom filter.",
+      store.unfilteredMisses)
     lines.gauge(
       "vector_cache_bytes", "Memory used by packed vectors, within memory.vectors_mib.", shape.vectorCacheBytes)
     lines.gauge("storage_free_bytes", "Free space on the data disk.", Int(clamping: shape.freeBytes))

@@ -52,6 +52,10 @@ public struct StoreCounters: Sendable {
   public var tableReadBytes: UInt64 = 0
   /// Table files' bytes whose checksums were checked.
   public var scrubbedBytes: UInt64 = 0
+  public var filtersBuilt: UInt64 = 0
+  /// Files that a read skipped because of their partition filters, and files without one that it searched in vain.
+  public var filterSkips: UInt64 = 0
+  public var unfilteredMisses: UInt64 = 0
 
   public init() {}
 }
@@ -61,6 +65,7 @@ public struct StoreShape: Sendable {
   public var filesAtLevel: [Int]
   /// Block cache, filters and memtables, bytes.
   public var memoryBytes: UInt64
+  public var filterBytes: UInt64
   public var vectorCacheBytes: Int
   public var rowCacheBytes: Int
   public var rowCachePartitions: Int
@@ -84,14 +89,17 @@ extension Store {
     all.tableReads = shim.table_reads
     all.tableReadBytes = shim.table_read_bytes
     all.scrubbedBytes = shim.scrubbed_bytes
+    all.filtersBuilt = shim.filters_built
+    all.filterSkips = shim.filter_skips
+    all.unfilteredMisses = shim.unfiltered_misses
     return all
   }
 
   public func shape() -> StoreShape {
     let files = (0..<7).map(database.filesAtLevel)
     return StoreShape(
-      filesAtLevel: files, memoryBytes: database.memoryBytes, vectorCacheBytes: indexes.vectorCache.bytes,
-      rowCacheBytes: cache.bytes,
+      filesAtLevel: files, memoryBytes: database.memoryBytes, filterBytes: database.counters.filter_bytes,
+      vectorCacheBytes: indexes.vectorCache.bytes, rowCacheBytes: cache.bytes,
       rowCachePartitions: cache.partitionCount, freeBytes: database.freeBytes,
       compactionDebtBytes: compactionDebt(files))
   }

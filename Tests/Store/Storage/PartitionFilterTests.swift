@@ -46,6 +46,8 @@ import Testing
   @Test func readsSkipTheFilesThatLackTheirPartition() throws {
     let filtered = try machine(filterBytes: 1 << 20)
     #expect(try blocksToReadAll(filtered) * 10 < blocksToReadAll(machine(filterBytes: 0)) * 6)
+    let counters = filtered.store.metrics()
+    #expect(counters.filtersBuilt > 0 && counters.filterSkips > counters.filtersBuilt && counters.unfilteredMisses > 0)
     try blocksToReadAll(filtered, isReversed: true)
     #expect(try filtered.store.read(readRange()).partitions.count == partitions)
   }

@@ -349,6 +349,9 @@ mq_counters mq_db_counters(const mq_db* handle) {
   counters.table_read_bytes = handle->env->tableReadBytes;
   counters.scrubbed_bytes = handle->scrubber->checkedBytes;
   counters.filter_bytes = handle->env->filters.bytes();
+  counters.filters_built = handle->env->filters.built;
+  counters.filter_skips = handle->env->filters.skips;
+  counters.unfiltered_misses = handle->env->filters.wastedSeeks;
   return counters;
 }
 

@@ -93,6 +93,7 @@ bool PartitionFilters::MayContain(uint64_t table, std::string_view prefix) {
   auto found = tables_.find(table);
   if (found == tables_.end() || !found->second.filter || found->second.filter->MayContain(prefix)) return true;
   found->second.skippedAt = lookups_;
+  skips += 1;
   return false;
 }
 
@@ -101,6 +102,7 @@ void PartitionFilters::NoteWastedSeek(uint64_t table, uint64_t tableBytes) {
     std::lock_guard<std::mutex> guard(mutex_);
     Table& state = tables_[table];
     if (state.filter) return;
+    wastedSeeks += 1;
     if (state.wastedSeeks == 0) state.wastingSince = lookups_;
     state.wastedSeeks += 1;
     if (state.wastedSeeks < std::max(kMinWastedSeeks, tableBytes / kBytesPerSeek) || isBuilding_) return;
@@ -137,6 +139,7 @@ void PartitionFilters::Build(uint64_t table, uint64_t tableBytes) {
   state.neededBytes = filter->bytes();
   if (bytes_ + state.neededBytes > maxBytes) return;
   bytes_ += state.neededBytes;
+  built += 1;
   state.filter = std::move(filter);
   state.skippedAt = lookups_;
 }

@@ -55,6 +55,11 @@ class PartitionFilters {
   size_t bytes() const { return bytes_; }
 
   size_t maxBytes = 0;
+  /// Filters that were built and kept, and seeks that they have saved.
+  std::atomic<uint64_t> built{0};
+  uint64_t skips = 0;
+  /// Seeks in a file without a filter that lacked the partition.
+  uint64_t wastedSeeks = 0;
 
  private:
   struct Table {

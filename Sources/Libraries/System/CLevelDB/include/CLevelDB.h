@@ -135,6 +135,9 @@ typedef struct mq_counters {
   uint64_t table_read_bytes;
   uint64_t scrubbed_bytes;
   uint64_t filter_bytes;
+  uint64_t filters_built;
+  uint64_t filter_skips;
+  uint64_t unfiltered_misses;
 } mq_counters;
 
 // A database. `disk` is NULL for the machine's own. The handle outlives open and close, so that a
