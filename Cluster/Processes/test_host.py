@@ -4,6 +4,8 @@ import os
 import shutil
 import signal
 import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import steady_inserts
@@ -62,6 +64,28 @@ def members(node):
 
 def are_well(count):
     return lambda: sum(line.startswith("UN") for line in members(1)) == count == len(members(1))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("delay", [0, 0.3, 1])
+def test_two_machines_drain_at_once(directory, delay):
+    hosts = [Host(directory / name, nodes) for name, nodes in (("m1", [1, 2, 3]), ("m2", [4]), ("m3", [5]))]
+    try:
+        for count, host in enumerate(hosts, 3):
+            host.up()
+            wait_until(are_well(count), 60, "the machine has joined")
+        cqlsh(1, "-f", ROOT / "Cluster" / "schema" / "marquee.cql")
+        steady_inserts.insert(steady_inserts.options("insert", rows=ROWS, connections=1))
+        with ThreadPoolExecutor(2) as pool:
+            first = pool.submit(hosts[1].run, "drain")
+            time.sleep(delay)
+            texts = [hosts[2].run("drain"), first.result()]
+        assert all("has left the cluster" in text for text in texts), texts
+        wait_until(are_well(3), 30, "three are left")
+        assert steady_inserts.read(steady_inserts.options("read", rows=ROWS, addresses=[address(1)]))["right"] == ROWS
+    finally:
+        for host in hosts:
+            host.end()
 
 
 @pytest.mark.slow

@@ -148,7 +148,7 @@ struct HostCommands {
       let addresses = Set(running.map(\.address))
       let hosts = report.lines.filter { addresses.contains($0.address) && $0.isUp }.map(\.hostID)
       if isTrial { return try await departure.tryOut(world, hosts, report) }
-      try await departure.ask(world, hosts.joined(separator: ","))
+      try await departure.retire(world, hosts.joined(separator: ","))
       Console.out("\(addresses.sorted().joined(separator: ", ")) leaving: streaming data to the other nodes\n")
       var notes = WaitingNotes()
       for node in running {
