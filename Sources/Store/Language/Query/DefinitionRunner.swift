@@ -38,22 +38,8 @@ final class DefinitionRunner {
       datacenters: Set(metadata.snapshot.members.map(\.datacenter)), isPersonal: owner.isPersonal)
     var change = try SchemaPlan.change(statement, context)
     if let made = change?.made { change?.creator = RolePlan.grant(of: made, to: principal) }
-    let ignored = Self.ignoredOptions(of: statement, change)
+    let ignored = IgnoredOptions.warnings(for: statement, change)
     self.change(change) { completion($0.map { QueryResult($0.body, warnings: $0.warnings + ignored) }) }
-  }
-
-  private static func ignoredOptions(of statement: Statement, _ change: SchemaChange?) -> [String] {
-    switch (statement, change?.action) {
-    case (_, .createIndex(let index)):
-      let names = index.options.keys.filter { !index.usedOptions.contains($0) }.sorted()
-      guard !names.isEmpty else { return [] }
-      let shown = String(decoding: names.joined(separator: ", ").utf8.prefix(500), as: UTF8.self)
-      return ["These index options have no effect: \(shown)"]
-    case (.createView(let create), .createView(let view)):
-      guard let id = create.definition.id, UUID(id) != view.id else { return [] }
-      return ["The ID option is ignored, because it is not a UUID or is already in use"]
-    default: return []
-    }
   }
 
   func run(
