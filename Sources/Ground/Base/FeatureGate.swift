@@ -13,7 +13,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case crashNotices, recentFailures, diskNotices, billingClock, outageGrace
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles, profilePreferences
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
-  case retention, cdnSegments, settingsComparison
+  case retention, cdnSegments, settingsComparison, indexPlans
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -78,6 +78,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .accountEmails: (5, "Cancellation links, confirmations of erasures, and remembered bounces")
     case .cdnSegments: (5, "Segments from a CDN, at URLs that it checks itself")
     case .settingsComparison: (5, "The comparison of all nodes' settings in marquee doctor")
+    case .indexPlans: (5, "Intersected indexes, indexes within a partition, and filtered or static vector indexes")
     }
   }
 

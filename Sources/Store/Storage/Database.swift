@@ -435,6 +435,13 @@ enum WritePressure: Int32 {
 
   var key: [UInt8] { key(from: 0, to: keyCount) }
 
+  /// Replaces a buffer's contents with the rest of the key, without allocating.
+  func copyKey(from: Int, to buffer: inout [UInt8]) {
+    precondition(from >= 0 && from <= keyCount, "byte \(from) of a key of \(keyCount)")
+    buffer.removeAll(keepingCapacity: true)
+    unsafe buffer.append(contentsOf: UnsafeBufferPointer(start: entry.key.data + from, count: keyCount - from))
+  }
+
   var value: [UInt8] {
     let count = valueCount
     return unsafe [UInt8](UnsafeBufferPointer(start: entry.value.data, count: count))

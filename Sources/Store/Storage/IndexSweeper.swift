@@ -97,7 +97,8 @@ final class IndexSweeper {
     unrewritten = isWorthwhile ? nil : swept
   }
 
-  private func isNeeded(
+  /// Whether the entry's row, as this node has it, still has the entry.
+  func isNeeded(
     _ entry: IndexEntry, by index: LocalIndex, _ iterator: inout DatabaseIterator, readBytes: inout Int
   ) throws(StorageFailure) -> Bool {
     // Earlier than any query's clock, so a value that one of them can still see keeps its entry.

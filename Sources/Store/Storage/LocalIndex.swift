@@ -25,9 +25,12 @@ final class LocalIndex {
   var sweepPosition: [UInt8]
   var isWasteful = false
   var vectors: CachedVectors?
+  /// A vector index is loaded into memory once, without waiting for a search.
+  var needsPreload: Bool
 
   init(_ indexer: Indexer) {
     self.indexer = indexer
+    needsPreload = indexer.similarity != nil
     prefix = Self.prefix(of: indexer)
     entryPrefix = prefix + [1]
     sweepPosition = entryPrefix

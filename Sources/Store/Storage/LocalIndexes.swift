@@ -206,7 +206,7 @@ public final class LocalIndexes {
   var hasWork: Bool {
     guard isSet else { return false }
     return !isLoaded || !orphans.isEmpty || sweeper.hasStaleSpans
-      || all.contains { $0.buildPosition != nil || $0.backfillPosition != nil || $0.isWasteful }
+      || all.contains { $0.buildPosition != nil || $0.backfillPosition != nil || $0.isWasteful || $0.needsPreload }
   }
 
   /// - Parameter isPaced: false takes a sample even if one was taken just now.
@@ -219,6 +219,10 @@ public final class LocalIndexes {
       try load()
     } else if let index = all.first(where: { $0.buildPosition != nil }) {
       try buildStep(of: index)
+    } else if let index = all.first(where: \.needsPreload) {
+      // After a failure, a search loads it.
+      index.needsPreload = false
+      index.needsPreload = try vectorCache.preload(index)
     } else if sweeper.hasStaleSpans {
       try sweeper.sweepStaleSpan()
     } else if let index = all.first(where: { $0.backfillPosition != nil }), let start = index.backfillPosition {

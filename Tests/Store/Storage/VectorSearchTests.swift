@@ -159,6 +159,27 @@ import World
     #expect(indexes.all[0].vectors?.packed.count == 200)
   }
 
+  @Test func anIndexIsLoadedAfterAStartWithoutASearch() throws {
+    let points = try Points()
+    try points.add(400, points.vector())
+    points.machine.store.endTick()
+    points.machine.store.kill()
+    try points.machine.restart()
+    points.machine.store.indexes.set(of: [points.indexer.table])
+    for _ in 0..<20 { points.machine.store.maintenance.step() }
+    #expect(points.machine.store.indexes.all[0].vectors?.loadedCount == 400)
+  }
+
+  /// Its row cannot be read before the batch is committed.
+  @Test func aVectorOfThePendingBatchIsNotTakenForStale() throws {
+    let points = try Points()
+    try points.add(300, points.vector())
+    try points.expectExact(points.vector())
+    try points.add(5, points.vector(around: 9))
+    _ = try points.search(points.vector(around: 9))
+    try points.expectExact(points.vector(around: 9))
+  }
+
   @Test func writesBeforeAndDuringTheLoadAreFound() throws {
     let points = try Points()
     try points.add(400, points.vector())

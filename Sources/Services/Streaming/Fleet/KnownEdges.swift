@@ -1,5 +1,6 @@
 // The registered edges in memory, indexed so that no check-in, change or planning round visits all of them.
 
+import Base
 import EdgeAPI
 import Placement
 

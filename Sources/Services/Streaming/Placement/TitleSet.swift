@@ -38,16 +38,3 @@ public struct TitleSet: Sendable, ExpressibleByArrayLiteral {
     return index < keys.count && keys[index] == key ? index : nil
   }
 }
-
-extension Array {
-  /// The index of the first element that is not `isBefore`, in an array that has all those first.
-  public func partitionPoint(isBefore: (Element) -> Bool) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
-}

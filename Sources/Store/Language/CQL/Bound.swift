@@ -262,6 +262,8 @@ public final class BoundModification: Sendable {
   let isStaticOnly: Bool
   /// One row, and every operation sets one cell of it, in the order of column ids.
   let isPlainRow: Bool
+  /// The IDs of the columns that have a vector index.
+  let indexedVectors: [UInt16]
 
   /// Rows must be read before they are written: `readCommands`, then `mutations(_:lists:)`.
   public let needsRead: Bool
@@ -281,6 +283,10 @@ public final class BoundModification: Sendable {
     self.timeToLive = timeToLive
     self.deletesRows = deletesRows
     self.isStaticOnly = isStaticOnly
+    indexedVectors = table.attachments.indexes.compactMap { index in
+      guard let column = table.column(named: index.column), case .vector = column.type else { return nil }
+      return column.id
+    }
     needsRead = operations.contains(where: \.needsRead)
     let setsCells = operations.allSatisfy { operation in
       if case .set = operation.action {

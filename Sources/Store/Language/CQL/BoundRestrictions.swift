@@ -103,6 +103,8 @@ public final class BoundRestrictions: Sendable {
   public var namesOnePartition: Bool {
     if case .key(let choices) = partition { choices.allSatisfy(\.isOne) } else { false }
   }
+  /// Every clustering column is given by `=` or `IN`.
+  public var namesRows: Bool { steps.reduce(0) { $0 + $1.width } == table.clustering.count }
   /// Every clustering column is given by `=`.
   var namesOneRow: Bool {
     namesOnePartition && slices.isEmpty && steps.count == table.clustering.count

@@ -20,12 +20,14 @@ public final class IndexPlan {
     public var indexer: Indexer
     public var first = IndexKey.lowestTerm
     public var last = IndexKey.highestTerm
+
+    public var isOneTerm: Bool { first == last }
   }
 
-  /// Each costs a lookup.
-  private static let maxConditions = 4
+  /// Further predicates only filter.
+  private static let maxConditions = IndexLookup.maxOtherTerms + 1
 
-  /// Any one of them is enough. Those of a single term come first.
+  /// Any one of them finds all matching rows. Those of a single term come first.
   public let conditions: [Condition]
   /// For ANN OF.
   public let scorer: VectorScorer?
@@ -35,7 +37,7 @@ public final class IndexPlan {
     var ranges: [Condition] = []
     for (filter, check) in zip(select.restrictions.filters, plan.filter.checks) {
       guard let indexer = filter.indexer, let found = Condition(indexer, check) else { continue }
-      if found.first == found.last {
+      if found.isOneTerm {
         exact.append(found)
       } else if filter.index?.splitsText != true, let other = ranges.firstIndex(where: { $0.indexer.id == indexer.id })
       {

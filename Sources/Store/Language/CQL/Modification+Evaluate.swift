@@ -116,12 +116,19 @@ extension BoundModification {
       switch try term.evaluate(context) {
       case .unset: continue
       case .null: row.append(times.cell(operation.column, nil))
-      case .bytes(let bytes): row.append(times.cell(operation.column, bytes))
+      case .bytes(let bytes):
+        if !indexedVectors.isEmpty { try checkIndexable(bytes, in: operation.column) }
+        row.append(times.cell(operation.column, bytes))
       }
     }
     guard let value = row.take() else { return nil }
     let partition = Partition(key: key, entries: [Entry(kind: .row, clustering: clustering, value: value)])
     return Mutation(table: table.id, incarnation: table.incarnation, partition: partition)
+  }
+
+  private func checkIndexable(_ value: [UInt8], in column: Column) throws(CQLFailure) {
+    guard indexedVectors.contains(column.id), let index = VectorScorer.firstNonFiniteElement(of: value) else { return }
+    throw .invalid("Column \(column.name) has a vector index, which needs finite numbers: element \(index) is not one")
   }
 
   private func liveness(_ times: WriteTimes) -> Liveness {
@@ -271,6 +278,7 @@ extension BoundModification {
       let value = try term.evaluate(context)
       if case .unset = value { return }
       guard column.type.isMultiCell else {
+        if !indexedVectors.isEmpty, let bytes = value.bytes { try checkIndexable(bytes, in: column) }
         row.cells.append(times.cell(column, value.bytes))
         return
       }

@@ -104,44 +104,23 @@ extension QueryEngine {
 
   // MARK: - Indexes, views and masks
 
-  /// A vector search asks for this many more rows than it needs, since each further lookup reads the whole index.
-  private static let spareNearest = 8
-
   /// - Parameter read: reads the table.
   private func source(
     indexed request: SelectRequest, _ options: QueryOptions, _ read: @escaping SelectRun.Read
   ) throws(QueryFailure) -> SelectRun.Read {
     let select = request.select
-    let plan = request.plan
     guard let path = data as? any IndexPath else { throw .server("Indexes are not available on this node") }
-    let keyspace = select.table.keyspace
-    // As in a scan, nothing is decided about several partitions.
-    let level: Consistency = [.serial: .quorum, .localSerial: .localQuorum][options.consistency] ?? options.consistency
-    let rows = select.isAggregate ? .max : min(plan.limit ?? .max, request.pageSize.map { $0 + 1 } ?? .max)
-    let wanted = select.nearest == nil ? min(rows, IndexLookup.maxLimit) : (plan.limit ?? 0) + Self.spareNearest
-    let isView = select.table.viewSource != nil
-    let lookups = PageLookups { lookup, completion in
-      var asked = LookupRequest(
-        keyspace: keyspace, lookup: lookup, consistency: level, deadline: request.readDeadline, trace: options.trace)
-      if case .between = lookup.terms { asked.isInTokenOrder = !isView }
-      asked.lookup.workload = request.workload
-      path.lookUp(asked, completion: completion)
-    }
-    let reads = IndexedReads(wanted: wanted, lookUp: lookups.lookUp, read: read)
+    let access = IndexAccess(request: request, path: path, readTable: read, trace: options.trace)
+    let rows = select.isAggregate ? .max : min(request.plan.limit ?? .max, request.pageSize.map { $0 + 1 } ?? .max)
+    let wanted = min(rows, IndexLookup.maxLimit)
     if let source = select.table.viewSource {
       guard let table = schema.table(id: source.tableID) else { throw .request(.tableGone) }
-      let indexer = Indexer(view: select.table, of: table)
-      return { reads.read($0, ofView: indexer, $1) }
+      return ViewReads(Indexer(view: select.table, of: table), access, wanted: wanted).read
     }
-    if let nearest = select.nearest, let scorer = plan.indexed?.scorer, select.restrictions.columns.isEmpty {
-      let search = IndexedReads.Nearest(
-        indexer: nearest.indexer, column: select.fetched[nearest.slot], scorer: scorer, count: plan.limit ?? 0)
-      options.trace?.record("Using the index \(nearest.indexer.name)")
-      return { reads.read($0, search, $1) }
+    if let nearest = select.nearest, let scorer = request.plan.indexed?.scorer {
+      return VectorReads(nearest, scorer, access).read
     }
-    guard let conditions = plan.indexed?.conditions, !conditions.isEmpty else { return read }
-    for condition in conditions { options.trace?.record("Using the index \(condition.indexer.name)") }
-    return { reads.read($0, by: conditions, $1) }
+    return IndexedReads(access, wanted: wanted)?.read ?? read
   }
 
   /// - Throws: if the statement would let the role find out what a mask hides.

@@ -1,5 +1,6 @@
 // CREATE and DROP INDEX. Every class of index that is accepted is stored in the same way (`Indexer`).
 
+import Base
 import CQL
 import Data
 import Sessions
@@ -39,6 +40,10 @@ extension SchemaPlan {
     let target = try target(given.function, of: column)
     var index = Index(name: statement.name ?? "", kind: kind, column: column.name, target: target, options: options)
     if kind == .sasi { try checkSASI(index, column) } else { try check(options, kind, column, target) }
+    let level = context.cluster.level
+    if case .vector = column.type, column.kind == .static, !level.allows(.indexPlans) {
+      throw .invalid(FeatureGate.indexPlans.level.refusal(of: "A vector index on a static column", at: level))
+    }
     if kind != .legacy { index.options["class_name"] = statement.className }
     return SchemaChange(
       keyspace: keyspace, table: table.name, isConditional: statement.ifNotExists, .createIndex(index))
@@ -144,9 +149,7 @@ extension SchemaPlan {
     guard element == .float else {
       throw .invalid("SAI ANN indexes are only allowed on vector columns with float elements")
     }
-    guard column.kind == .regular else {
-      throw .invalid("A vector index needs a column that is neither static nor in the key")
-    }
+    guard !column.isKey else { throw .invalid("A vector index needs a column that is not in the primary key") }
     guard let name = options["similarity_function"], Similarity(rawValue: name.lowercased()) == nil else { return }
     throw .invalid(
       "Similarity function \(name.uppercased()) was not recognized. Valid values are: "

@@ -31,6 +31,8 @@ final class SelectRequest {
   /// The client sees masked columns through their masks.
   var isMasked = false
   var workload = Workload.unspecified
+  /// The rows that have passed the filter so far.
+  var matchedRows = 0
 
   init(
     select: BoundSelect, layout: RowLayout, columns: ResultColumns, plan: SelectPlan, context: EvaluationContext,

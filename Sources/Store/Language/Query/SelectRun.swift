@@ -397,6 +397,7 @@ final class SelectRun {
   private func add(_ values: RowValues) throws {
     guard request.plan.filter.isEmpty || request.plan.filter.matches(values) else { return }
     hasNewRows = true
+    request.matchedRows += 1
     if isGrouped {
       if try output.isOfOpenGroup(values) { return try output.add(values) }
       try endGroup()

@@ -51,6 +51,21 @@ public enum IndexKey {
     return ReadCursor(key: key, clustering: Array(rest))
   }
 
+  /// Nil for a position that is shorter than a token.
+  public static func token(at position: ArraySlice<UInt8>) -> Token? {
+    position.count < 8 ? nil : Token(bitPattern: position.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }) ^ .min
+  }
+
+  /// The position without its clustering; nil if it has no partition key.
+  public static func partition(of position: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    var index = position.startIndex + 8
+    while index + 1 < position.endIndex {
+      if position[index] == 0, position[index + 1] == 1 { return position[..<(index + 2)] }
+      index += position[index] == 0 ? 2 : 1
+    }
+    return nil
+  }
+
   /// What follows the term in a key.
   public static func position(in key: ArraySlice<UInt8>) throws(DecodeError) -> ArraySlice<UInt8> {
     var rest = key

@@ -1,4 +1,4 @@
-// What is asked of a replica's index, and its answer: the positions of rows that may match.
+// What is asked of a replica's index. `IndexMatches` is the answer.
 
 import Base
 
@@ -10,7 +10,22 @@ public struct IndexLookup: Equatable, Sendable {
     case nearest(to: [UInt8])
   }
 
+  /// A term of another index of the same table.
+  public struct OtherTerm: Equatable, Sendable {
+    public var index: UInt32
+    public var term: [UInt8]
+
+    public init(index: UInt32, term: [UInt8]) {
+      self.index = index
+      self.term = term
+    }
+  }
+
   public static let maxLimit = 4_096
+  public static let maxOtherTerms = 7
+  public static let maxFingerprints = 1 << 18
+  /// For a range of terms from a release before feature level 5, which sends no `maxEntries`.
+  private static let defaultMaxEntries = 100_000
 
   public var table: UUID
   public var incarnation: UInt32
@@ -26,7 +41,18 @@ public struct IndexLookup: Equatable, Sendable {
   /// As `ReadCommand.isMajorityRead`.
   public var isMajorityRead = false
   /// As `ReadCommand.workload`.
-  public var workload: Workload?
+  public var workload = Workload.unspecified
+
+  // Releases before feature level 5 neither send nor read the rest.
+
+  /// A row must have entries with these terms too. Only for a single term, read forwards.
+  public var otherTerms: [OtherTerm] = []
+  /// A range of terms, or a vector search on disk, is unselective if it needs more entries than this.
+  public var maxEntries = Int.max
+  /// Restricts a vector search to rows and partitions with these fingerprints (`RowFingerprint`).
+  public var fingerprints: [UInt32]?
+  /// Whether the coordinator asks again after an answer that `isLoading`.
+  public private(set) var isRepeatable = true
 
   public init(_ indexer: Indexer, tokens: TokenRange = .all, terms: Terms, positions: [ClusteringRange], limit: Int) {
     table = indexer.table.id
@@ -38,14 +64,15 @@ public struct IndexLookup: Equatable, Sendable {
     self.limit = min(limit, Self.maxLimit)
   }
 
-  /// The size of its terms and positions.
+  /// The size of its terms, positions and fingerprints.
   public var byteCount: Int {
     let termBytes =
       switch terms {
       case .between(let first, let last): first.count + last.count
       case .nearest(let vector): vector.count
       }
-    return positions.reduce(termBytes) { $0 + $1.byteCount }
+    let otherBytes = otherTerms.reduce(4 * (fingerprints?.count ?? 0)) { $0 + $1.term.count }
+    return positions.reduce(termBytes + otherBytes) { $0 + $1.byteCount }
   }
 
   /// A scan of the same rows. A replica that could not answer it cannot answer the lookup.
@@ -53,32 +80,6 @@ public struct IndexLookup: Equatable, Sendable {
     var scan = ReadCommand(table: table, incarnation: incarnation, scope: .range(tokens, after: nil), nowInSeconds: 0)
     scan.isMajorityRead = isMajorityRead
     return scan
-  }
-}
-
-public struct IndexMatches: Equatable, Sendable {
-  /// In the order of the lookup, each position once.
-  public var entries: [IndexEntry] = []
-  /// Whether there may be more after the last entry.
-  public var hasMore = false
-  /// So many entries match that a scan of the table is cheaper. There are no entries then.
-  public var isUnselective = false
-
-  public init() {}
-
-  /// The union of replicas' answers, as far as all of them are complete.
-  public init(merging answers: [IndexMatches], isReversed: Bool) {
-    func precedes(_ a: [UInt8], _ b: [UInt8]) -> Bool {
-      isReversed ? b.lexicographicallyPrecedes(a) : a.lexicographicallyPrecedes(b)
-    }
-    isUnselective = answers.contains(where: \.isUnselective)
-    guard !isUnselective else { return }
-    entries = answers.dropFirst().reduce(answers.first?.entries ?? []) { merged, answer in
-      mergeSorted(merged, answer.entries, precedes: { precedes($0.key, $1.key) }) { first, _ in first }
-    }
-    guard let end = answers.filter(\.hasMore).compactMap(\.entries.last?.key).min(by: precedes) else { return }
-    hasMore = true
-    entries.removeAll { precedes(end, $0.key) }
   }
 }
 
@@ -104,8 +105,16 @@ extension IndexLookup: ByteCodable {
     }
     writer.flag(isReversed)
     writer.count(limit)
-    if isMajorityRead || workload != nil { writer.flag(isMajorityRead) }
-    workload?.encode(to: &writer)
+    writer.flag(isMajorityRead)
+    workload.encode(to: &writer)
+    writer.flag(isRepeatable)
+    writer.varint(UInt64(maxEntries))
+    writer.list(otherTerms) { writer, other in
+      writer.uint32(other.index)
+      writer.lengthPrefixed(other.term)
+    }
+    writer.flag(fingerprints != nil)
+    if let fingerprints { writer.list(fingerprints) { writer, fingerprint in writer.uint32(fingerprint) } }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -129,25 +138,20 @@ extension IndexLookup: ByteCodable {
     limit = max(1, try reader.count(max: Self.maxLimit))
     if !reader.isAtEnd { isMajorityRead = try reader.flag() }
     if !reader.isAtEnd { workload = try Workload(from: &reader) }
-  }
-}
-
-extension IndexMatches: ByteCodable {
-  public func encode(to writer: inout ByteWriter) {
-    writer.flag(hasMore)
-    writer.flag(isUnselective)
-    writer.list(entries) { writer, entry in
-      writer.lengthPrefixed(entry.key)
-      writer.lengthPrefixed(entry.value)
+    guard !reader.isAtEnd else {
+      isRepeatable = false
+      if case .between = terms { maxEntries = Self.defaultMaxEntries }
+      return
     }
-  }
-
-  public init(from reader: inout ByteReader) throws(DecodeError) {
-    hasMore = try reader.flag()
-    isUnselective = try reader.flag()
-    for _ in 0..<(try reader.count(max: IndexLookup.maxLimit)) {
-      entries.append(IndexEntry(key: try reader.lengthPrefixed(), value: try reader.lengthPrefixed()))
+    isRepeatable = try reader.flag()
+    maxEntries = Int(clamping: try reader.varint())
+    for _ in 0..<(try reader.count(max: Self.maxOtherTerms)) {
+      otherTerms.append(OtherTerm(index: try reader.uint32(), term: try reader.lengthPrefixed()))
     }
+    guard try reader.flag() else { return }
+    var wanted: [UInt32] = []
+    for _ in 0..<(try reader.count(max: Self.maxFingerprints)) { wanted.append(try reader.uint32()) }
+    fingerprints = wanted
   }
 }
 

@@ -67,6 +67,12 @@ public final class Indexer: Sendable {
 
   public var isView: Bool { if case .view = source { true } else { false } }
 
+  /// Of an index on vectors; otherwise 0.
+  public var dimensions: Int {
+    guard case .vector(let column) = source, case .vector(_, let dimensions) = column.type else { return 0 }
+    return dimensions
+  }
+
   /// Whether an entry stands for a whole partition.
   public var isByPartition: Bool {
     switch source {

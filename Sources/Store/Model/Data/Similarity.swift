@@ -31,6 +31,11 @@ public struct VectorScorer: Sendable {
     return elements
   }
 
+  /// The index of the first NaN or infinity, which have all bits of the exponent set.
+  public static func firstNonFiniteElement(of vector: [UInt8]) -> Int? {
+    (0..<vector.count / 4).first { vector[4 * $0] & 0x7F == 0x7F && vector[4 * $0 + 1] >= 0x80 }
+  }
+
   /// Nil for a vector of another size, and for the cosine of a zero vector.
   public func score(_ other: [UInt8]) -> Float? {
     guard other.count == vector.count else { return nil }

@@ -32,6 +32,7 @@ struct LookupCore: Core {
   private var states: [UUID: State] = [:]
   private var answers: [IndexMatches] = []
   private var failures: [FailedReplica] = []
+  private var overloaded: Set<UUID> = []
   private(set) var isOver = false
 
   /// - Parameter parts: the replicas of each part, the nearest first.
@@ -76,6 +77,7 @@ struct LookupCore: Core {
       finishIfMet(into: &directives)
     case .failure(let failure):
       states[host] = .failed
+      if failure == .overloaded { overloaded.insert(host) }
       if failure != .unreachable { failures.append(FailedReplica(host, failure)) }
       advance(into: &directives)
     }
@@ -121,6 +123,10 @@ struct LookupCore: Core {
     finishIfMet(into: &directives)
     guard !isOver else { return }
     if let lost = needs.first(where: { $0.hosts.count - count($0, .failed) < $0.required }) {
+      if lost.hosts.count - count(lost, .failed) + lost.hosts.count(where: overloaded.contains) >= lost.required {
+        let cause = "Too many index searches are waiting on the replicas. Send fewer at once, or retry later"
+        return finish(.failure(.overloaded(cause)), into: &directives)
+      }
       let refusal = RequestFailure.readFailure(
         consistency, received: count(lost, .answered), required: lost.required, failures: failures, hasData: false)
       return finish(.failure(failures.isEmpty ? timeout(lost) : refusal), into: &directives)

@@ -15,6 +15,8 @@ public struct LookupRequest {
   public var trace: RequestTrace?
   /// Whether the entries' positions begin with their rows' tokens. Those of views and vectors do not.
   public var isInTokenOrder = false
+  /// Each range of positions lies within one partition, so a host is sent only those of its own partitions.
+  public var isProbe = false
 
   public init(
     keyspace: String, lookup: IndexLookup, consistency: Consistency, deadline: Instant? = nil,
@@ -40,9 +42,24 @@ extension RequestCoordinator {
   private static let firstStepHosts = 24
   /// Each further step covers this many times as many ranges.
   private static let stepFactor = 8
+  /// A replica waits for half the read timeout before it answers that it is loading.
+  private static let maxWaitsForLoading = 24
 
   public func lookUp(_ request: LookupRequest, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void) {
-    lookUp(request, tries: 0, completion: completion)
+    lookUp(request, waitsLeft: Self.maxWaitsForLoading, completion: completion)
+  }
+
+  private func lookUp(
+    _ request: LookupRequest, waitsLeft: Int, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void
+  ) {
+    lookUp(request, tries: 0) { [self] result in
+      guard case .success(let matches) = result, matches.isLoading else { return completion(result) }
+      guard waitsLeft > 0 else {
+        return completion(.failure(.overloaded("The vector index is still being loaded into memory. Retry later")))
+      }
+      request.trace?.record("Waiting for the vector index to be loaded into memory")
+      lookUp(request, waitsLeft: waitsLeft - 1, completion: completion)
+    }
   }
 
   private func lookUp(
@@ -57,7 +74,7 @@ extension RequestCoordinator {
     var sent = request
     sent.lookup.isMajorityRead = map.requirement(request.consistency, local: localDatacenter(map))
       .isMajority(of: parts.first?.replicas.count ?? 0)
-    lookUp(request, inFirst: count, of: parts, map, LookupAnswers(sent, self)) { [self] result in
+    lookUp(request, inFirst: count, of: parts, map, LookupAnswers(sent, map, self)) { [self] result in
       guard case .failure(let failure) = result else { return completion(result) }
       if case .readFailure(_, _, _, let refusals, _) = failure,
         askAgain(behind: refusals, tries: tries, { self.lookUp(request, tries: tries + 1, completion: completion) })

@@ -10,11 +10,24 @@ import World
 
 /// Loop-bound.
 public final class IndexCalls: LookupTransport {
-  private static let maxLongSearches = 64
+  private typealias Completion = Call<IndexLookup, IndexMatches>.Completion
 
-  private struct Search {
+  private final class Search {
+    let lookup: IndexLookup
+    let asker: UUID
+    let answer: Completion
     let steps: IndexSearch
-    let deadline: Instant
+    let began: Instant
+    var hasSlot = false
+    var hasWaited = false
+
+    init(_ lookup: IndexLookup, asker: UUID, steps: IndexSearch, began: Instant, answer: @escaping Completion) {
+      self.lookup = lookup
+      self.asker = asker
+      self.steps = steps
+      self.began = began
+      self.answer = answer
+    }
   }
 
   private let call: Call<IndexLookup, IndexMatches>
@@ -22,7 +35,8 @@ public final class IndexCalls: LookupTransport {
   private let replica: LocalReplica
   private let calls: ReplicaCalls
   private let workers: any Workers
-  private var longSearches = 0
+  private let slots: SearchSlots
+  private var queue: ReadQueue { calls.readQueue }
 
   public init(peers: Peers, store: Store, replica: LocalReplica, calls: ReplicaCalls, workers: any Workers) {
     call = Call(.lookUpIndex, peers)
@@ -30,7 +44,13 @@ public final class IndexCalls: LookupTransport {
     self.replica = replica
     self.calls = calls
     self.workers = workers
-    call.serve { [unowned self] lookup, asker, answer in inTurn(lookup, answer) { self.serve(lookup, asker, answer) } }
+    slots = SearchSlots(clock: calls.readQueue.clock)
+    call.serve { [unowned self] lookup, asker, answer in
+      let began = queue.clock.now
+      let start = { self.start(lookup, asker: asker, began: began, answer) }
+      if queue.scheduler.mayRun(lookup.workload) { return start() }
+      queue.enqueue(lookup.workload, bytes: lookup.byteCount, answer: answer, read: start)
+    }
   }
 
   public func lookUp(
@@ -39,57 +59,67 @@ public final class IndexCalls: LookupTransport {
     call.ask(lookup, of: hostID, completion: completion)
   }
 
-  private func inTurn(
-    _ lookup: IndexLookup, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, _ step: @escaping () -> Void
-  ) {
-    let workload = lookup.workload ?? .unspecified
-    if calls.readQueue.scheduler.mayRun(workload) { return step() }
-    calls.readQueue.enqueue(workload, bytes: lookup.byteCount, answer: answer, read: step)
-  }
-
-  private func serve(
-    _ lookup: IndexLookup, _ asker: UUID, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion
-  ) {
-    let search = Search(steps: IndexSearch(lookup, in: store), deadline: calls.readQueue.deadline)
+  private func start(_ lookup: IndexLookup, asker: UUID, began: Instant, _ answer: @escaping Completion) {
+    let search = Search(lookup, asker: asker, steps: IndexSearch(lookup, in: store), began: began, answer: answer)
     let isHeld = calls.decisions?.hold(lookup.scan) { [self] isKnown in
       guard isKnown else {
-        return answer(.failure(.failed("the outcome of a pending lightweight transaction is unknown")))
+        return finish(search, .failure(.failed("the outcome of a pending lightweight transaction is unknown")))
       }
-      step(search, lookup, asker, answer)
+      step(search)
     }
-    if isHeld != true { step(search, lookup, asker, answer) }
+    if isHeld != true { step(search) }
   }
 
-  private func step(
-    _ search: Search, _ lookup: IndexLookup, _ asker: UUID,
-    _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, attempt: ReadAttempt = .first
-  ) {
+  private func step(_ search: Search, attempt: ReadAttempt = .first) {
     do throws(PeerFailure) {
-      try calls.check(asker)
-      try replica.check(lookup.table, lookup.incarnation)
+      try calls.check(search.asker)
+      try replica.check(search.lookup.table, search.lookup.incarnation)
       let stepped: IndexMatches??
       do throws(StorageFailure) {
-        if store.quarantine.lacks(lookup.scan) { throw .quarantined }
+        if store.quarantine.lacks(search.lookup.scan) { throw .quarantined }
         stepped = try store.inMemory(attempt, search.steps.step)
       } catch { throw PeerFailure(error) }
       guard let outcome = stepped else {
-        return try replica.retry(after: attempt) { [self] in step(search, lookup, asker, answer, attempt: $0) }
+        return try replica.retry(after: attempt) { [self] in step(search, attempt: $0) }
       }
-      if let outcome { return answer(.success(outcome)) }
-      let slots = search.steps.isLong ? 1 : 0
-      guard longSearches + slots <= Self.maxLongSearches, calls.readQueue.clock.now < search.deadline else {
-        throw .overloaded
+      if let outcome { return finish(search, .success(outcome)) }
+    } catch { return finish(search, .failure(calls.refused(error, search.asker))) }
+    if search.hasSlot { return resume(search) }
+    // The coordinator is still waiting then, so its client is told of the overload instead of a timeout.
+    let deadline = search.began + queue.timeout * 3 / 4
+    slots.acquire(for: search.lookup.workload, bytes: search.steps.heldBytes, until: deadline) { [self] isAcquired in
+      search.hasSlot = isAcquired
+      guard !isAcquired else { return resume(search) }
+      queue.scheduler.meter.noteShed(search.lookup.workload.priority)
+      finish(search, .failure(.overloaded))
+    }
+    search.hasWaited = !search.hasSlot
+  }
+
+  private func resume(_ search: Search) {
+    let now = queue.clock.now
+    if search.steps.isLoading, search.lookup.isRepeatable, now >= search.began + queue.timeout / 2 {
+      return finishLater(search, .success(.loading))
+    }
+    let workload = search.lookup.workload
+    let isCrowded = search.hasWaited || slots.hasWaiters(for: workload)
+    guard now < search.began + (isCrowded ? queue.timeout * 7 / 8 : queue.timeout) else {
+      return finishLater(search, .failure(.overloaded))
+    }
+    do throws(WorkersRefused) {
+      try search.steps.resume(on: workers.at(workload.priority)) { [self] in
+        queue.scheduler.enqueue(workload, bytes: search.steps.heldBytes) { [self] in step(search) }
       }
-      do throws(WorkersRefused) {
-        let workload = lookup.workload ?? .unspecified
-        try search.steps.resume(on: workers.at(workload.priority)) { [self] in
-          calls.readQueue.scheduler.enqueue(workload, bytes: search.steps.heldBytes) { [self] in
-            longSearches -= slots
-            step(search, lookup, asker, answer)
-          }
-        }
-      } catch { throw .overloaded }
-      longSearches += slots
-    } catch { answer(.failure(calls.refused(error, asker))) }
+    } catch { finishLater(search, .failure(.overloaded)) }
+  }
+
+  /// Releasing a slot resumes the next search. If that one ended at once too, a long queue would exhaust the stack.
+  private func finishLater(_ search: Search, _ outcome: Result<IndexMatches, PeerFailure>) {
+    queue.scheduler.enqueue(search.lookup.workload) { [self] in finish(search, outcome) }
+  }
+
+  private func finish(_ search: Search, _ outcome: Result<IndexMatches, PeerFailure>) {
+    search.answer(outcome)
+    if search.hasSlot { slots.release(for: search.lookup.workload) }
   }
 }

@@ -1,5 +1,5 @@
-// Three real stores behind a real coordinator: each write reaches the replicas that the test lets it reach, each read
-// the ones that the test calls alive. What is asked completes within the call, as the engine's test bed wants it.
+// Real stores with three replicas of each row, behind a real coordinator. Writes and reads reach only the replicas that
+// the test calls alive. What is asked completes within the call, as the engine's test bed wants it.
 
 import Base
 import Coordinator
@@ -12,7 +12,7 @@ import TestStore
 import TestWorld
 import World
 
-final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topology {
+final class ReplicatedData: DataPath, IndexPath, ReplicaTransport, LookupTransport, BatchlogTransport, Topology {
   private var coordinator: RequestCoordinator?
   private var stores: [UUID: Store] = [:]
   private let map: ReplicaMap
@@ -24,14 +24,21 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
   private(set) var repairs = 0
   private(set) var digestReads = 0
   private(set) var dataReads = 0
+  private(set) var indexEntriesRead = 0
 
   var counters: RequestCoordinator.Counters? { coordinator?.counters }
   var hosts: [UUID] { map.members.map(\.hostID) }
 
-  init(_ options: StoreOptions = StoreOptions()) throws {
-    map = TokenRing(members: TestBed.members).replicaMap(.simple(3))
+  init(_ options: StoreOptions = StoreOptions(), nodes: Int = 3) throws {
+    let further = (3..<nodes).map { number in
+      let id = UUID(random: 0xABCE, UInt64(number))
+      return Member(
+        hostID: id, address: "127.0.1.\(number)", datacenter: "datacenter1", rack: "rack1",
+        tokens: Member.tokens(for: id, count: 4))
+    }
+    map = TokenRing(members: TestBed.members + further).replicaMap(.simple(3))
     localHostID = TestBed.members[0].hostID
-    for member in TestBed.members {
+    for member in map.members {
       let store = Store(
         home: .simulated(SimulatedDisk(), directory: "/data"), options: options, timers: TestTimers(), wake: {})
       try store.open(for: .nobody)
@@ -40,6 +47,7 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
     coordinator = RequestCoordinator(
       topology: self, transport: self, batchlog: self, clock: clock, timers: TestTimers(clock: clock),
       clockSkew: { nil })
+    coordinator?.lookups = self
   }
 
   deinit { for store in stores.values { store.kill() } }
@@ -63,6 +71,20 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
 
   func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void) {
     completion(run { $0.read(request, completion: $1) })
+  }
+
+  func lookUp(_ request: LookupRequest, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void) {
+    completion(run { $0.lookUp(request, completion: $1) })
+  }
+
+  func index(_ tables: [Table]) { for store in stores.values { store.indexes.set(of: tables) } }
+
+  /// Builds and sweeps a node's indexes.
+  func maintain(_ hostID: UUID, steps: Int) {
+    for _ in 0..<steps {
+      store(hostID).maintenance.step()
+      _ = store(hostID).endTick()
+    }
   }
 
   /// What each replica has of everything, as bytes: equal where they agree.
@@ -119,6 +141,37 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
 
   /// The point is what reads do about a missed write: hints would hide it.
   func keepHint(_ mutation: OutgoingMutation, for hostID: UUID, stored: ((Bool) -> Void)?) -> Bool { false }
+
+  // MARK: LookupTransport
+
+  private final class ImmediateWorkers: Workers {
+    func run<Value: Sendable>(_ work: @Sendable @escaping () -> Value, completion: @escaping (Value) -> Void) {
+      completion(work())
+    }
+  }
+
+  /// Both messages go through their wire formats.
+  func lookUp(_ lookup: IndexLookup, at hostID: UUID, completion: @escaping (Result<IndexMatches, PeerFailure>) -> Void)
+  {
+    waiting.append { [self] in
+      do {
+        let search = IndexSearch(try Self.copied(lookup), in: store(hostID))
+        while true {
+          if let matches = try search.step() {
+            indexEntriesRead += matches.entriesRead
+            return completion(.success(try Self.copied(matches)))
+          }
+          try search.resume(on: ImmediateWorkers()) {}
+        }
+      } catch { completion(.failure(.failed("\(error)"))) }
+    }
+  }
+
+  private static func copied<Message: ByteCodable>(_ message: Message) throws -> Message {
+    var writer = ByteWriter()
+    message.encode(to: &writer)
+    return try writer.take().withReader { (reader: inout ByteReader) in try Message(from: &reader) }
+  }
 
   // MARK: BatchlogTransport
 

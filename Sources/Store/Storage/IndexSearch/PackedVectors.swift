@@ -13,6 +13,8 @@ struct PackedVectors: Sendable {
     var key: [UInt8]
     /// Its true rank is not lower.
     var bestRank: UInt32
+    /// Counts the vectors in the order in which they were appended.
+    var number: Int
   }
 
   private typealias Rounding = cvectors_rounding
@@ -23,8 +25,18 @@ struct PackedVectors: Sendable {
     var roundings: [Rounding] = []
     var keys: [UInt8] = []
     var keyStarts: [UInt32] = [0]
+    var rows: [RowFingerprint] = []
+    /// Empty until one is removed.
+    var isRemoved: [Bool] = []
 
     func key(at index: Int) -> [UInt8] { Array(keys[Int(keyStarts[index])..<Int(keyStarts[index + 1])]) }
+
+    func appendWanted(by restriction: RowRestriction?, to candidates: inout [cvectors_candidate]) {
+      for index in rows.indices where isRemoved.isEmpty || !isRemoved[index] {
+        guard restriction?.allows(rows[index]) != false else { continue }
+        candidates.append(cvectors_candidate(index: UInt32(index), sum: 0))
+      }
+    }
   }
 
   private struct Hit {
@@ -58,10 +70,10 @@ struct PackedVectors: Sendable {
   /// - Returns: false if there is no room for it.
   mutating func append(_ entry: IndexEntry, maxBytes: Int) -> Bool {
     // The array of keys may have twice the capacity that it needs.
-    let keyBytes = MemoryLayout<UInt32>.stride + 2 * entry.key.count
+    let keyBytes = MemoryLayout<UInt32>.stride + MemoryLayout<RowFingerprint>.stride + 2 * entry.key.count
     let size = centre.count + ranges.count * MemoryLayout<Float>.stride + MemoryLayout<Rounding>.stride + keyBytes
     guard bytes + size <= maxBytes else { return false }
-    guard var point = point(entry.value) else { return true }
+    guard var point = point(entry.value), let position = try? IndexKey.position(in: entry.key[...]) else { return true }
     for index in point.indices { point[index] -= centre[index] }
     if count.isMultiple(of: vectorsPerChunk) {
       chunks.append(Chunk(columns: ranges.map { VectorColumns($0, capacity: vectorsPerChunk) }))
@@ -72,6 +84,8 @@ struct PackedVectors: Sendable {
     for part in ranges.indices { chunk.columns[part].append(integers, scale: rounding.scale) }
     chunk.roundings.reserveCapacity(vectorsPerChunk)
     chunk.roundings.append(rounding)
+    chunk.rows.reserveCapacity(vectorsPerChunk)
+    chunk.rows.append(RowFingerprint(position: position))
     chunk.keys += entry.key
     chunk.keyStarts.append(UInt32(chunk.keys.count))
     chunks.append(chunk)
@@ -80,10 +94,19 @@ struct PackedVectors: Sendable {
     return true
   }
 
+  /// Later searches pass it over. Its memory is not freed.
+  mutating func remove(number: Int) {
+    let chunk = number / vectorsPerChunk
+    if chunks[chunk].isRemoved.isEmpty { chunks[chunk].isRemoved = [Bool](repeating: false, count: vectorsPerChunk) }
+    chunks[chunk].isRemoved[number % vectorsPerChunk] = true
+  }
+
   /// The vectors that may be nearest, best first.
   /// - Parameter minRank: vectors that surely rank before it are left out.
   /// - Returns: nil if the scores for this query cannot be bounded.
-  func candidates(nearestTo vector: [UInt8], minRank: UInt32, limit: Int) -> [Candidate]? {
+  func candidates(
+    nearestTo vector: [UInt8], among restriction: RowRestriction?, minRank: UInt32, limit: Int
+  ) -> [Candidate]? {
     guard var point = point(vector), point.allSatisfy(\.isFinite) else { return nil }
     let common = zip(point, centre).map { $0 * $1 }
     let offset = common.reduce(0, +)
@@ -98,7 +121,12 @@ struct PackedVectors: Sendable {
     var floor = -Double.infinity
     for (number, chunk) in chunks.enumerated() {
       let margin = margin(query, offset: offset + offsetError, over: floor)
-      remaining.replaceSubrange(0..., with: all[..<chunk.roundings.count])
+      remaining.removeAll(keepingCapacity: true)
+      if restriction == nil, chunk.isRemoved.isEmpty {
+        remaining += all[..<chunk.rows.count]
+      } else {
+        chunk.appendWanted(by: restriction, to: &remaining)
+      }
       for (columns, part) in zip(chunk.columns, parts) {
         columns.narrow(&remaining, roundings: chunk.roundings, query: part, margin: margin)
       }
@@ -120,7 +148,7 @@ struct PackedVectors: Sendable {
     return hits.sorted { $0.maxScore > $1.maxScore }.prefix(limit).map { hit in
       Candidate(
         key: chunks[hit.number / vectorsPerChunk].key(at: hit.number % vectorsPerChunk),
-        bestRank: VectorScorer.rank(of: Float(hit.maxScore)))
+        bestRank: VectorScorer.rank(of: Float(hit.maxScore)), number: hit.number)
     }
   }
 

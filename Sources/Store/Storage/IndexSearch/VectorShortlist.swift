@@ -18,10 +18,12 @@ final class VectorShortlist {
 
   /// Reading more single entries than this is no cheaper than a scan.
   private static let maxCandidates = 32_768
+  private static let maxEntriesPerStep = 128
 
   /// Its steps may follow each other within one turn of the loop.
   private(set) var isImmediate = false
   private let scorer: VectorScorer
+  private let restriction: RowRestriction?
   private let minRank: UInt32
   private let entriesPerStep: Int
   private var limit: Int
@@ -30,46 +32,56 @@ final class VectorShortlist {
   private var hasAllCandidates = false
   private var needsCandidates = false
   private var isAbandoned = false
+  /// How many of the last candidates were stale, and are gone from the packed vectors.
+  private var removedCount = 0
 
-  init(_ lookup: IndexLookup, _ scorer: VectorScorer) {
+  init(_ lookup: IndexLookup, _ scorer: VectorScorer, _ restriction: RowRestriction?) {
     self.scorer = scorer
+    self.restriction = restriction
     minRank = Self.rank(at: lookup.positions.first?.start ?? [])
-    entriesPerStep = min(max(16, lookup.limit + 1), 128)
+    entriesPerStep = min(max(16, lookup.limit + 1), Self.maxEntriesPerStep)
     limit = 64 + 4 * max(0, lookup.limit)
   }
+
+  var isLoading: Bool { !isAbandoned && vectors != nil && vectors?.loadedCount == nil }
 
   /// - Parameter cutoff: positions after it cannot be in the answer.
   func step(in index: LocalIndex, _ cache: VectorCache, cutoff: [UInt8]?) throws(StorageFailure) -> Step {
     guard !isAbandoned else { return .scan(from: index.entryPrefix) }
-    if vectors == nil { vectors = try cache.vectors(of: index, for: scorer) }
+    if vectors == nil { vectors = try cache.vectors(of: index) }
     guard let vectors else { return .scan(from: index.entryPrefix) }
     guard vectors.loadedCount != nil else {
-      isAbandoned = try !cache.load(vectors, of: index, vectorBytes: scorer.vector.count)
+      isAbandoned = try !cache.load(vectors, of: index)
       return .wait
     }
     if let candidates {
       let maxRank = cutoff.map(Self.rank(at:)) ?? .max
-      let next = candidates.prefix(entriesPerStep).prefix { $0.bestRank <= maxRank }
+      let next = candidates.prefix(removedCount > 0 ? Self.maxEntriesPerStep : entriesPerStep).prefix {
+        $0.bestRank <= maxRank
+      }
       if !next.isEmpty { return .read(next) }
       if !candidates.isEmpty || hasAllCandidates { return .scan(from: vectors.end) }
-      limit *= 8
-      guard limit <= Self.maxCandidates else { return .scan(from: index.entryPrefix) }
+      guard limit < Self.maxCandidates || removedCount >= limit / 2 else { return .scan(from: index.entryPrefix) }
+      limit = min(8 * limit, Self.maxCandidates)
     }
     isImmediate = cache.areFew(vectors)
     needsCandidates = true
     guard isImmediate else { return .wait }
-    take(vectors.packed.candidates(nearestTo: scorer.vector, minRank: minRank, limit: limit))
+    take(vectors.packed.candidates(nearestTo: scorer.vector, among: restriction, minRank: minRank, limit: limit))
     return try step(in: index, cache, cutoff: cutoff)
   }
 
-  func didRead(_ count: Int) { candidates?.removeFirst(count) }
+  func didRead(_ count: Int, stale: [PackedVectors.Candidate], _ cache: VectorCache) {
+    candidates?.removeFirst(count)
+    if let vectors { removedCount += cache.remove(stale, from: vectors) }
+  }
 
   /// Scans the packed vectors on a worker, if the next step needs that.
   /// - Returns: whether `completion` will be called.
   func resume(on workers: any Workers, completion: @escaping () -> Void) throws(WorkersRefused) -> Bool {
     guard needsCandidates, let packed = vectors?.packed else { return false }
-    try workers.run { [scorer, minRank, limit] in
-      packed.candidates(nearestTo: scorer.vector, minRank: minRank, limit: limit)
+    try workers.run { [scorer, restriction, minRank, limit] in
+      packed.candidates(nearestTo: scorer.vector, among: restriction, minRank: minRank, limit: limit)
     } completion: { [self] found in
       take(found)
       completion()
@@ -79,6 +91,7 @@ final class VectorShortlist {
 
   private func take(_ found: [PackedVectors.Candidate]?) {
     needsCandidates = false
+    removedCount = 0
     isAbandoned = found == nil
     candidates = found?[...]
     hasAllCandidates = (found?.count ?? 0) < limit

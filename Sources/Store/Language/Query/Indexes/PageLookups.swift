@@ -1,32 +1,24 @@
-// Keeps the answers of a page's index lookups. Together, the nodes often name more candidates than one step reads, and
-// the next steps take the rest from here instead of asking every node again.
+// Keeps the answer to a page's last lookup in a view. Together, the nodes often name more candidates than one step
+// reads, and the next steps take the rest from here instead of asking every node again.
 
 import Coordinator
 import Data
 
 /// One page of one execution. Loop-bound.
 final class PageLookups {
-  private struct Source: Hashable {
-    var index: UInt32
-    var firstTerm: [UInt8]
-    var lastTerm: [UInt8]
-  }
+  private let access: IndexAccess
+  private var last: (lookup: IndexLookup, matches: IndexMatches)?
 
-  private let ask: IndexedReads.LookUp
-  private var last: [Source: (lookup: IndexLookup, matches: IndexMatches)] = [:]
+  init(_ access: IndexAccess) { self.access = access }
 
-  init(ask: @escaping IndexedReads.LookUp) { self.ask = ask }
-
-  func lookUp(_ lookup: IndexLookup, _ completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void) {
-    guard case .between(let firstTerm, let lastTerm) = lookup.terms else { return ask(lookup, completion) }
-    let source = Source(index: lookup.index, firstTerm: firstTerm, lastTerm: lastTerm)
-    if let known = last[source], known.lookup.covers(lookup) {
+  func lookUp(_ lookup: IndexLookup, _ completion: @escaping IndexAccess.Matches) {
+    if let known = last, known.lookup.covers(lookup) {
       var rest = known.matches
       rest.entries.removeAll { entry in !lookup.positions.contains { $0.contains(entry.key) } }
       if !rest.entries.isEmpty || !rest.hasMore { return completion(.success(rest.prefix(lookup.limit))) }
     }
-    ask(lookup) { [self] result in
-      if case .success(let matches) = result { last[source] = (lookup, matches) }
+    access.lookUp(lookup) { [self] result in
+      if case .success(let matches) = result { last = (lookup, matches) }
       completion(result.map { $0.prefix(lookup.limit) })
     }
   }

@@ -1,5 +1,5 @@
-// Keeps the packed vectors of the indexes that are being searched, within one budget. An index's first search loads
-// them, and writes append to them. Nothing is ever removed: after many changes the whole copy is dropped.
+// Keeps the packed vectors of the indexes that are being searched, within one budget. They are loaded in the
+// background after a start, or else by a search, and writes append to them. After many changes the copy is dropped.
 
 import Base
 import Data
@@ -13,7 +13,10 @@ final class CachedVectors {
   /// Loading waits for the batches before this one, whose entries it has neither been given nor can read.
   fileprivate var firstTicket: UInt64 = 0
   fileprivate var changes = 0
-  fileprivate var searchedTick = 0
+  /// Nil until it is searched.
+  fileprivate var searchedTick: Int?
+  /// The last batch that has written to it, and the number of that batch's first vector.
+  fileprivate var lastWrite: (ticket: UInt64, number: Int)?
 
   fileprivate init(_ packed: PackedVectors, start: [UInt8]) {
     self.packed = packed
@@ -41,33 +44,56 @@ final class VectorCache {
     vectors.packed.count <= 4 * store.options.maintenanceKeys && vectors.packed.bytes <= 1 << 20
   }
 
-  /// - Returns: nil if the index is small, or there is no room.
-  func vectors(of index: LocalIndex, for scorer: VectorScorer) throws(StorageFailure) -> CachedVectors? {
+  /// For a search.
+  /// - Returns: nil if the index is small, or the budget is used up.
+  func vectors(of index: LocalIndex) throws(StorageFailure) -> CachedVectors? {
     let tick = store.maintenance.tick
     if index.vectors?.end != index.entrySpan.end {
-      for other in store.indexes.all where tick - (other.vectors?.searchedTick ?? tick) > Self.maxIdleTicks {
-        other.vectors = nil
+      for other in store.indexes.all where other !== index {
+        guard let searchedTick = other.vectors?.searchedTick, tick - searchedTick <= Self.maxIdleTicks else {
+          // A copy that was loaded in the background and never searched stays while there is memory to spare.
+          if other.vectors?.searchedTick != nil || !fits(index) { other.vectors = nil }
+          continue
+        }
       }
       // A partial copy is loaded again once the budget has more bytes free.
       if index.vectors?.loadedCount != nil, loadableBytes > store.options.vectorBytes / 16 { index.vectors = nil }
     }
-    if index.vectors == nil {
-      guard loadableBytes > 0 else { return nil }
-      let samples = try read(index, from: index.entryPrefix, count: Self.minVectors)
-      guard samples.count == Self.minVectors else { return nil }
-      let packed = PackedVectors(scorer.similarity, dimensions: scorer.vector.count / 4, samples: samples.map(\.value))
-      index.vectors = CachedVectors(packed, start: index.entryPrefix)
-      if store.database.pendingOperations > 0 { index.vectors?.firstTicket = store.pendingTicket + 1 }
-    }
+    if index.vectors == nil { try begin(index) }
     index.vectors?.searchedTick = tick
     return index.vectors
   }
 
+  /// Whether the rest of an index is likely to fit. A packed vector is smaller than a stored one, unless it is short.
+  private func fits(_ index: LocalIndex) -> Bool {
+    let span = index.entrySpan
+    let storedBytes = store.database.approximateBytes(from: index.vectors?.end ?? span.start, to: span.end)
+    return index.vectors?.loadedCount == nil && Int(clamping: storedBytes) < loadableBytes
+  }
+
+  private func begin(_ index: LocalIndex) throws(StorageFailure) {
+    guard loadableBytes > 0, let similarity = index.indexer.similarity else { return }
+    let samples = try read(index, from: index.entryPrefix, count: Self.minVectors)
+    guard samples.count == Self.minVectors else { return }
+    let packed = PackedVectors(similarity, dimensions: index.indexer.dimensions, samples: samples.map(\.value))
+    index.vectors = CachedVectors(packed, start: index.entryPrefix)
+    if store.database.pendingOperations > 0 { index.vectors?.firstTicket = store.pendingTicket + 1 }
+  }
+
+  /// One step of loading an index before it is searched.
+  /// - Returns: whether more steps are needed.
+  func preload(_ index: LocalIndex) throws(StorageFailure) -> Bool {
+    if index.vectors == nil { try begin(index) }
+    guard let vectors = index.vectors, vectors.loadedCount == nil else { return false }
+    return try load(vectors, of: index) && vectors.loadedCount == nil
+  }
+
   /// Loads the next part.
   /// - Returns: false if that is not possible now.
-  func load(_ vectors: CachedVectors, of index: LocalIndex, vectorBytes: Int) throws(StorageFailure) -> Bool {
+  func load(_ vectors: CachedVectors, of index: LocalIndex) throws(StorageFailure) -> Bool {
     guard index.vectors === vectors, store.pendingTicket >= vectors.firstTicket else { return false }
-    let count = min(store.options.maintenanceKeys, 1 + store.options.maintenanceBytes / max(1, vectorBytes))
+    let vectorBytes = 4 * max(1, index.indexer.dimensions)
+    let count = min(store.options.maintenanceKeys, 1 + store.options.maintenanceBytes / vectorBytes)
     let entries = try read(index, from: vectors.end, count: count)
     let maxBytes = vectors.packed.bytes + loadableBytes
     for entry in entries {
@@ -91,9 +117,21 @@ final class VectorCache {
     guard let vectors = index.vectors,
       vectors.loadedCount == nil || (index.entryPrefix + entry.key).lexicographicallyPrecedes(vectors.end)
     else { return }
+    if vectors.lastWrite?.ticket != store.pendingTicket {
+      vectors.lastWrite = (store.pendingTicket, vectors.packed.count)
+    }
     let maxBytes = vectors.packed.bytes + store.options.vectorBytes - bytes
     if !vectors.packed.append(entry, maxBytes: maxBytes) { index.vectors = nil }
     noteChange(in: index)
+  }
+
+  /// Takes out vectors whose rows no longer have them. Those of the pending batch stay: their rows cannot be read yet.
+  /// - Returns: how many were taken out.
+  func remove(_ stale: [PackedVectors.Candidate], from vectors: CachedVectors) -> Int {
+    let firstPending = vectors.lastWrite.flatMap { store.isPending($0.ticket) ? $0.number : nil } ?? .max
+    let committed = stale.filter { $0.number < firstPending }
+    for candidate in committed { vectors.packed.remove(number: candidate.number) }
+    return committed.count
   }
 
   func noteChange(in index: LocalIndex) {
