@@ -288,6 +288,10 @@ let modules: [Module] = [
     imports: [
       "Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Restoring", "Ring", "Sessions", "Web", "World",
     ], tests: nil),
+  Module(
+    "Sources/Services/Operations/Export",
+    imports: ["Archive", "Backup", "Base", "Codec", "Crypto", "Data", "Records", "Restoring", "Ring", "Web", "World"],
+    tests: ["TestWorld"]),
   Module("Sources/UI/Pages", imports: ["Base", "Branding", "CSite", "Codec", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
@@ -364,14 +368,14 @@ let modules: [Module] = [
     "Sources/Commands/Operate",
     imports: [
       "Accounts", "Backup", "Base", "Branding", "CLI", "Canary", "Configure", "Connect", "Crypto", "Data", "Frames",
-      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Storage", "Text", "Web", "World",
+      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Restoring", "Storage", "Text", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Serve",
     imports: [
       "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CJemalloc", "CLI", "Canary", "Configure",
-      "Connect", "Crypto", "Data", "EdgeAPI", "Encoding", "Fleet", "KeyServer", "Licensing", "LocalSystem", "Loop",
-      "Media", "MediaStore", "Node", "Operate", "Platform", "Storage", "Text", "Web", "World",
+      "Connect", "Crypto", "Data", "EdgeAPI", "Encoding", "Export", "Fleet", "KeyServer", "Licensing", "LocalSystem",
+      "Loop", "Media", "MediaStore", "Node", "Operate", "Platform", "Restoring", "Storage", "Text", "Web", "World",
     ], system: ["Glibc"], tests: ["TestWorld"]),
   Module(
     "Sources/Commands/Edges",

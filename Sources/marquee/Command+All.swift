@@ -22,8 +22,8 @@ extension Command {
 
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
-      + [printSchemaCommand] + workCommands + repairCommands + backupCommands + contextCommands + credentialsCommands
-      + accountCommands + customerCommands
+      + [printSchemaCommand] + workCommands + repairCommands + backupCommands + [BackupExportCommand.command]
+      + contextCommands + credentialsCommands + accountCommands + customerCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + [auditCommand] + contentCommands + [
         failuresCommand, abrCommand,
       ]

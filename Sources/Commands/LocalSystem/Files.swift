@@ -274,5 +274,17 @@ public struct FileLock {
     }
   }
 
+  /// The same for a folder that exists.
+  public init?(freeFolder path: String) throws(FileFailure) {
+    descriptor = unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    guard descriptor >= 0 else { throw FileFailure(path, "open") }
+    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+      let failure = FileFailure(path, "flock")
+      close(descriptor)
+      guard failure.number == EWOULDBLOCK else { throw failure }
+      return nil
+    }
+  }
+
   public func release() { close(descriptor) }
 }

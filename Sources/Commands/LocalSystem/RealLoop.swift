@@ -10,6 +10,13 @@ public enum RealLoop {
   public static func run<Value>(onSignal: (() -> Void)? = nil, _ body: @escaping (World) async throws -> Value) throws
     -> Value
   {
+    try runWithLoop(onSignal: onSignal) { _, world in try await body(world) }
+  }
+
+  /// The same for a body that makes disks or clients of its own.
+  public static func runWithLoop<Value>(
+    onSignal: (() -> Void)? = nil, _ body: @escaping (Loop, World) async throws -> Value
+  ) throws -> Value {
     let loop = Loop()
     defer { loop.shutDown() }
     // Commands use clock, timers, wire and fetch; the disk's root is only a place that is there.
@@ -20,7 +27,7 @@ public enum RealLoop {
     let outcome = Outcome<Value>()
     world.spawner.spawn {
       do {
-        outcome.result = .success(try await body(world))
+        outcome.result = .success(try await body(loop, world))
       } catch {
         outcome.result = .failure(error)
       }

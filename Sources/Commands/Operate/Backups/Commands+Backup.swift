@@ -5,8 +5,8 @@ import Base
 import CLI
 import Data
 import LocalSystem
-import Loop
 import Node
+import Restoring
 import Web
 
 extension Command {
@@ -90,10 +90,8 @@ extension Command {
       ["backup", "restore"], "Restores a backup into an empty cluster, or one table into a running one.",
       options: [
         from,
-        OptionRule(
-          name: "--at", value: "TIME",
-          help: "Such as 2027-01-31T14:05:00Z, or \"10m ago\". The default is the newest second."),
-        OptionRule(name: "--history", value: "ID", help: "The default is the newest history that has the time."),
+        .backupTime,
+        .backupHistory,
         OptionRule(name: "--table", value: "KEYSPACE.TABLE", help: "Restores only this table."),
         OptionRule(name: "--as", value: "NAME", help: "The table's new name, as TABLE or KEYSPACE.TABLE."),
         OptionRule(name: "--merge", help: "Adds the rows to the table itself. Newer writes and deletions win."),
@@ -107,20 +105,17 @@ extension Command {
 
   private static func tableRequest(_ action: BackupRequest.Action, _ arguments: Arguments) throws -> BackupRequest {
     var request = BackupRequest(action)
-    if let table = arguments.text("--table") {
-      let names = try? tableSelection([table])
-      request.keyspace = names?.keyspaceName
-      request.table = names?.tableName
-      if request.table == nil { throw UsageFailure(message: "--table must be KEYSPACE.TABLE, not \"\(table)\"") }
+    if arguments.has("--table") {
+      let name = try arguments.backupTable()
+      request.keyspace = name.keyspace
+      request.table = name.table
     }
     return request
   }
 
   private static func restore(_ arguments: Arguments) throws -> CommandResult {
     var request = try tableRequest(.restore, arguments)
-    request.atMilliseconds = try arguments.text("--at").map {
-      try BackupTime.milliseconds($0, now: try RealLoop.run { $0.clock.wallMilliseconds })
-    }
+    request.atMilliseconds = try arguments.backupMilliseconds()
     request.history = arguments.text("--history")
     request.merges = arguments.has("--merge")
     guard request.table != nil || (!request.merges && !arguments.has("--as")) else {
@@ -143,7 +138,7 @@ extension Command {
     if target?.isEmpty == true {
       throw UsageFailure(message: "the target is empty: name a folder or s3://BUCKET/FOLDER")
     }
-    request.target = target.map { $0.contains("://") ? $0 : folder($0) }
+    request.target = target.map { $0.contains("://") ? $0 : absoluteFolder($0) }
     if arguments.has(rate.name) {
       request.rateMebibytes = try arguments.integer(rate.name, in: 1...100_000, default: 1)
     }
@@ -154,7 +149,7 @@ extension Command {
   }
 
   /// An absolute path without "..".
-  private static func folder(_ path: String) -> String {
+  public static func absoluteFolder(_ path: String) -> String {
     var names: [Substring] = []
     for name in Files.absolute(path).split(separator: "/") {
       if name == ".." { _ = names.popLast() } else { names.append(name) }

@@ -1,6 +1,7 @@
 // The erasure of an account, or the deletion of a profile. Backups cannot be rewritten, so a restore repeats it.
 
 import Base
+import Data
 
 public struct Erasure: Hashable, Sendable {
   public enum Kind: String, Sendable { case account, profile }
@@ -28,6 +29,15 @@ public struct Erasure: Hashable, Sendable {
 
   var key: String {
     "erasures/\((seconds - seconds % Self.periodSeconds).padded)/\(seconds.padded)-\(kind.rawValue)-\(id)"
+  }
+}
+
+extension PartitionKey {
+  /// Whether one of its columns has one of these IDs.
+  public func hasAny(of ids: Set<UUID>, in table: Table) -> Bool {
+    guard !ids.isEmpty else { return false }
+    let parts = (try? PartitionKeyCodec.decode(bytes, columns: table.partitionKey.count)) ?? []
+    return parts.compactMap(UUID.init(bytes:)).contains(where: ids.contains)
   }
 }
 

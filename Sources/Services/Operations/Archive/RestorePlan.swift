@@ -79,15 +79,20 @@ public struct RestorePlan {
   /// Segments that arrive later only add steps at the end.
   /// - Parameter tokens: of each table, the part that is wanted.
   public func steps(for tables: [Table], tokens: (Table) -> TokenRange = { _ in .all }) -> [RestoreStep] {
-    var steps: [RestoreStep] = []
-    for table in tables {
-      let wanted = tokens(table)
-      for chunk in manifest.tables[table.incarnation] ?? []
-      where chunk.tokens.first <= wanted.last && wanted.first <= chunk.tokens.last {
-        steps.append(
-          RestoreStep(key: BackupTarget.key(ofChunk: chunk.name), incarnation: table.incarnation, seconds: 0..<0))
-      }
+    tables.flatMap { chunkSteps(of: $0, tokens: tokens($0)) } + logSteps
+  }
+
+  /// The base backup's chunks that may have rows of these tokens.
+  public func chunkSteps(of table: Table, tokens: TokenRange) -> [RestoreStep] {
+    let chunks = manifest.tables[table.incarnation] ?? []
+    return chunks.filter { $0.tokens.first <= tokens.last && tokens.first <= $0.tokens.last }.map {
+      RestoreStep(key: BackupTarget.key(ofChunk: $0.name), incarnation: table.incarnation, seconds: 0..<0)
     }
+  }
+
+  /// The logged writes of all tables.
+  public var logSteps: [RestoreStep] {
+    var steps: [RestoreStep] = []
     for name in manifest.writes {
       steps.append(RestoreStep(key: BackupTarget.key(ofChunk: name), incarnation: 0, seconds: 0..<seconds))
     }

@@ -80,7 +80,7 @@ final class BackupContext {
   }
 
   func open(_ address: TargetAddress, for use: BackupTarget.Use = .reading) async throws -> BackupTarget {
-    let target = try await BackupTarget(address, store: stores.open(address), key: stores.key, for: use, world: world)
+    let target = try await stores.target(at: address, for: use, world: world)
     target.didTransfer = { [weak self] in self?.transferredBytes += $0 }
     return target
   }

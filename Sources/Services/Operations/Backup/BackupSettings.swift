@@ -2,6 +2,7 @@
 
 import Archive
 import Web
+import World
 
 public struct BackupSettings: SettingsGroup {
   /// Empty: no continuous backup.
@@ -74,5 +75,9 @@ public struct BackupStores {
     self.key = key
     self.chunkBytes = chunkBytes
     self.open = open
+  }
+
+  public func target(at address: TargetAddress, for use: BackupTarget.Use, world: World) async throws -> BackupTarget {
+    try await BackupTarget(address, store: open(address), key: key, for: use, world: world)
   }
 }

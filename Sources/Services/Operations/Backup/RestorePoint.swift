@@ -4,11 +4,16 @@ import Archive
 import Data
 import Restoring
 
-struct RestorePoint {
+public struct RestorePoint {
   /// Nil for the newest that can be restored.
-  var seconds: Int64?
+  public var seconds: Int64?
   /// Nil for the newest that has the second.
-  var history: History?
+  public var history: History?
+
+  public init(seconds: Int64? = nil, history: History? = nil) {
+    self.seconds = seconds
+    self.history = history
+  }
 
   func plan(from target: BackupTarget) async throws -> RestorePlan {
     let bases = try await target.bases().filter { $0.history == (history ?? $0.history) }
@@ -28,8 +33,36 @@ struct RestorePoint {
       "\(timeText(seconds)) cannot be restored from \(source). Choose from: \(windows.joined(separator: ", "))")
   }
 
+  /// Without a time, it takes the newest at which the table existed.
+  /// - Parameter didRead: is called after each older base backup that lacks the table.
+  public func table(_ source: TableName, from target: BackupTarget, didRead: () async throws -> Void = {}) async throws
+    -> BackedUpTable
+  {
+    let plan = try await self.plan(from: target)
+    if let seconds {
+      guard let keyspace = plan.definitions.schema.keyspaces[source.keyspace], let table = keyspace.tables[source.table]
+      else {
+        throw BackupFailure(
+          "\(source) did not exist at \(timeText(seconds)): check the name, or leave out --at for its last state")
+      }
+      return BackedUpTable(plan: plan, table: table, keyspace: keyspace)
+    }
+    if let found = try await BackedUpTable(source, in: plan) { return found }
+    let all = try await target.bases()
+    let bases = all.filter { $0.history == plan.base.history }
+    for (base, next) in zip(bases, bases.dropFirst()).reversed() {
+      var plan = try await RestorePlan(of: target, base: base, seconds: next.seconds)
+      if plan == nil { plan = try await RestorePlan(of: target, base: base, seconds: nil) }
+      if let plan, let found = try await BackedUpTable(source, in: plan) { return found }
+      try await didRead()
+    }
+    let scope = bases.count == all.count ? "\(target.address)" : "history \(plan.base.history)"
+    let others = bases.count == all.count ? "" : ", or choose another with --history"
+    throw BackupFailure("no backup in \(scope) has a table \(source): check the name\(others)")
+  }
+
   /// Where the plan is not what the operator may expect.
-  func warnings(about plan: RestorePlan, isResumed: Bool = false) -> [String] {
+  public func warnings(about plan: RestorePlan, isResumed: Bool = false) -> [String] {
     if isResumed { return ["This has resumed an interrupted restore, with its time and its history."] }
     var warnings: [String] = []
     if seconds == nil, plan.hasLaterGap {

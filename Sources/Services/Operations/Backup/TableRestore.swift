@@ -11,12 +11,6 @@ import World
 
 /// Loop-bound.
 struct TableRestore {
-  private struct Found {
-    let plan: RestorePlan
-    let table: Table
-    let keyspace: Keyspace
-  }
-
   /// Several times what shipping takes.
   private static let patience = Duration.seconds(30)
 
@@ -46,8 +40,8 @@ struct TableRestore {
     }
     let found = try await findOnceShipped(resuming: resumed)
     var result = BackupResult(restoring: found.plan, from: target, tables: [destination])
-    if found.plan.definitions.schema.table(id: found.table.id) == nil {
-      result.notes.append("\(source) had been dropped by then. It has the rows that it had when it was dropped.")
+    if let note = found.droppedNote {
+      result.notes.append(note)
     } else if point.seconds == nil, shipper != nil, schema.table(id: found.table.id) == nil {
       result.notes.append("Continuous backup is behind: what was written to \(source) after that time is missing.")
     }
@@ -95,7 +89,7 @@ struct TableRestore {
   }
 
   /// Waits for the last seconds' writes if they are wanted: for a recent time, or for a table that was just emptied.
-  private func findOnceShipped(resuming mark: RestoreMark?) async throws -> Found {
+  private func findOnceShipped(resuming mark: RestoreMark?) async throws -> BackedUpTable {
     guard let shipper, mark == nil else { return try await find(resuming: mark) }
     let now = context.tables.nowSeconds
     if let seconds = point.seconds {
@@ -113,33 +107,11 @@ struct TableRestore {
     return try await find(resuming: nil)
   }
 
-  private func find(resuming mark: RestoreMark?) async throws -> Found {
-    if let plan = try await mark?.plan(from: target), let found = try await lastTable(in: plan) { return found }
-    let plan = try await point.plan(from: target)
-    if let seconds = point.seconds {
-      guard let keyspace = plan.definitions.schema.keyspaces[source.keyspace], let table = keyspace.tables[source.table]
-      else {
-        throw BackupFailure(
-          "\(source) did not exist at \(timeText(seconds)): check the name, or leave out --at for its last state")
-      }
-      return Found(plan: plan, table: table, keyspace: keyspace)
+  private func find(resuming mark: RestoreMark?) async throws -> BackedUpTable {
+    if let plan = try await mark?.plan(from: target), let found = try await BackedUpTable(source, in: plan) {
+      return found
     }
-    if let found = try await lastTable(in: plan) { return found }
-    let all = try await target.bases()
-    let bases = all.filter { $0.history == plan.base.history }
-    for (base, next) in zip(bases, bases.dropFirst()).reversed() {
-      var plan = try await RestorePlan(of: target, base: base, seconds: next.seconds)
-      if plan == nil { plan = try await RestorePlan(of: target, base: base, seconds: nil) }
-      if let plan, let found = try await lastTable(in: plan) { return found }
-      try await progress.count(bytes: 0)
-    }
-    let scope = bases.count == all.count ? "\(target.address)" : "history \(plan.base.history)"
-    let others = bases.count == all.count ? "" : ", or choose another with --history"
-    throw BackupFailure("no backup in \(scope) has a table \(source): check the name\(others)")
-  }
-
-  private func lastTable(in plan: RestorePlan) async throws -> Found? {
-    try await plan.lastTable(source.keyspace, source.table).map { Found(plan: plan, table: $0, keyspace: $1) }
+    return try await point.table(source, from: target) { try await progress.count(bytes: 0) }
   }
 
   private func erasures(after base: BaseName) async throws -> [Erasure] {
@@ -149,7 +121,7 @@ struct TableRestore {
   }
 
   /// Leaves out the partitions of erased accounts and deleted profiles.
-  private func write(_ found: Found, into table: Table, _ erasures: [Erasure], isResumable: Bool) async throws {
+  private func write(_ found: BackedUpTable, into table: Table, _ erasures: [Erasure], isResumable: Bool) async throws {
     let definitions = ClusterMetadata(
       epoch: found.plan.definitions.epoch, schema: Schema(keyspaces: [source.keyspace: found.keyspace]),
       level: context.host.featureLevel)

@@ -83,7 +83,7 @@ struct TaskRunner {
     try await target.read(steps, of: copies.mapValues(\.source)) { mutations in
       for mutation in mutations {
         guard let copy = copies[mutation.incarnation], let rows = try copy.translate(mutation.partition),
-          !Self.isAmong(destinations.erased, rows.key, of: copy.source)
+          !rows.key.hasAny(of: destinations.erased, in: copy.source)
         else { continue }
         waiting[mutation.incarnation, default: []].append(rows)
         bytes += rows.byteCount
@@ -105,11 +105,5 @@ struct TaskRunner {
       copies[source.incarnation] = try TableCopy(of: source, into: table, in: schema)
     }
     return copies
-  }
-
-  private static func isAmong(_ ids: Set<UUID>, _ key: PartitionKey, of table: Table) -> Bool {
-    guard !ids.isEmpty else { return false }
-    let parts = (try? PartitionKeyCodec.decode(key.bytes, columns: table.partitionKey.count)) ?? []
-    return parts.compactMap(UUID.init(bytes:)).contains(where: ids.contains)
   }
 }
