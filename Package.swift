@@ -368,7 +368,7 @@ let modules: [Module] = [
     "Sources/Commands/Operate",
     imports: [
       "Accounts", "Backup", "Base", "Branding", "CLI", "Canary", "Configure", "Connect", "Crypto", "Data", "Frames",
-      "Launch", "LocalSystem", "Loop", "Migration", "Node", "Platform", "Restoring", "Storage", "Text", "Web", "World",
+      "Launch", "LocalSystem", "Migration", "Node", "Platform", "Restoring", "Storage", "Text", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Serve",

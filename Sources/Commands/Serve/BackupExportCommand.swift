@@ -71,7 +71,9 @@ public enum BackupExportCommand {
     var request = ExportRequest(table: try arguments.backupTable())
     request.timeText = arguments.text("--at")
     request.point.seconds = try arguments.backupMilliseconds().map { $0 / 1000 }
-    request.point.history = try value(of: "--history", in: arguments, "an ID from `marquee backup list`") { History($0) }
+    request.point.history = try value(of: "--history", in: arguments, "an ID from `marquee backup list`") {
+      History($0)
+    }
     request.format = try value(of: "--format", in: arguments, "jsonl or csv", ExportFormat.init) ?? .jsonl
     request.tokens =
       try value(of: "--tokens", in: arguments, "FIRST:LAST in ascending order, or K/N such as 1/4", TokenRange.init)
@@ -143,7 +145,9 @@ public enum BackupExportCommand {
       "\(TextTable.counted(manifest.rows, "row")) in \(TextTable.counted(manifest.files.count, "file"))"
         + " (\(byteSizeText(manifest.bytes))).",
     ]
-    if outcome.resumedFiles > 0 { lines.append("Kept \(TextTable.counted(outcome.resumedFiles, "file")) of an interrupted run.") }
+    if outcome.resumedFiles > 0 {
+      lines.append("Kept \(TextTable.counted(outcome.resumedFiles, "file")) of an interrupted run.")
+    }
     let json = manifest.json.adding([
       JSON.Member("resumed_files", .count(outcome.resumedFiles)), JSON.Member("notes", .strings(outcome.notes)),
     ])

@@ -15,7 +15,8 @@ struct DuckDBScript {
       WHEN contains(cell, '_x') THEN array_to_string(list_transform(
         regexp_extract_all(marquee_unquoted(cell),
           '_x(00(0[0-8B-F]|[189][0-9A-F]|[57]F)|061C|200[EF]|202[89A-E]|206[6-9])_|[^_]+|_'),
-        lambda piece: CASE WHEN piece LIKE '\_x%' ESCAPE '\' THEN chr(('0x' || piece[3:6])::INTEGER) ELSE piece END), '')
+        lambda piece: CASE WHEN piece LIKE '\_x%' ESCAPE '\' THEN chr(('0x' || piece[3:6])::INTEGER) ELSE piece END
+      ), '')
       ELSE marquee_unquoted(cell) END;
 
     """#

@@ -30,17 +30,17 @@ enum ValueEncoder {
       writer.uint8(UInt8(ascii: "}"))
     case .bigint, .counter, .int, .smallint, .tinyint, .boolean: writer.append(utf8: type.text(of: value))
     case .float, .double:
-      let text = type.text(of: value)
+      let text = scalarText(of: value, as: type)
       if text == "NaN" || text.hasSuffix("Infinity") { return JSON.write(text, to: &writer) }
       writer.append(utf8: text)
     case .ascii, .blob, .date, .decimal, .duration, .inet, .text, .time, .timestamp, .timeuuid, .uuid, .varint:
-      JSON.write(type.text(of: value), to: &writer)
+      JSON.write(scalarText(of: value, as: type), to: &writer)
     }
   }
 
   /// A scalar's plain text, or any other value's JSON.
   static func text(of value: [UInt8], as type: CQLType) throws(ValueError) -> String {
-    guard !type.innerTypes.isEmpty else { return type.text(of: value) }
+    guard !type.innerTypes.isEmpty else { return scalarText(of: value, as: type) }
     var writer = ByteWriter()
     try writeJSON(value, as: type, to: &writer)
     return String(decoding: writer.bytes, as: UTF8.self)
@@ -55,6 +55,22 @@ enum ValueEncoder {
     if !isFirst { writer.uint8(UInt8(ascii: ",")) }
     JSON.write(key, to: &writer)
     writer.uint8(UInt8(ascii: ":"))
+  }
+
+  private static func scalarText(of value: [UInt8], as type: CQLType) -> String {
+    let text = type.text(of: value)
+    switch type {
+    case .date, .timestamp:
+      // DuckDB refuses the sign of a year after 9999.
+      return text.utf8.first == UInt8(ascii: "+") ? String(text.dropFirst()) : text
+    case .float:
+      // JSON parsers read a double. Rounding that again can give the neighbouring float, as for 7.038531E-26.
+      guard let number = Values.float(value), number.isFinite, Double(text).map(Float.init) != number else {
+        return text
+      }
+      return CQLType.double.text(of: Values.double(Double(number)))
+    default: return text
+    }
   }
 
   private static func writeArray(_ items: [([UInt8]?, CQLType)], to writer: inout ByteWriter) throws(ValueError) {

@@ -43,6 +43,10 @@ private func table(_ types: KeyValuePairs<String, CQLType>, keyspace: String = "
     try expect(list, .list(.float), json: #"["NaN",-1.5]"#, csv: #""[""NaN"",-1.5]""#)
   }
 
+  @Test func aYearAfter9999HasNoSign() throws {
+    try expect(Values.date(days: 2_932_897), .date, json: #""10000-01-01""#, csv: "10000-01-01")
+  }
+
   @Test func neitherTextNorAColumnNameIsAFormula() throws {
     try expect(Array("=1+1".utf8), .text, json: #""=1+1""#, csv: #""'=1+1""#)
     let odd = table(["=a,b": .int])

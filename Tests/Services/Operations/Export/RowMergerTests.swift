@@ -15,7 +15,8 @@ import World
   private let table = Table(
     id: UUID(high: 0, low: 1), incarnation: 1, keyspace: "k", name: "t",
     columns: [
-      Column(name: "p", type: .int, kind: .partitionKey, id: 0), Column(name: "c", type: .int, kind: .clustering, id: 1),
+      Column(name: "p", type: .int, kind: .partitionKey, id: 0),
+      Column(name: "c", type: .int, kind: .clustering, id: 1),
       Column(name: "s", type: .int, kind: .static, id: 2), Column(name: "v", type: .int, kind: .regular, id: 3),
     ], options: TableOptions(), nextColumnID: 4)
 
