@@ -59,3 +59,10 @@ def time_text(seconds: int) -> str:
 
 def folder_bytes(folder: Path) -> int:
     return sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
+
+
+def next_restorable_second() -> int:
+    """Waits until continuous backup has everything that was written so far. Returns the first second that has it."""
+    second = int(time.time()) + 1
+    wait_until(lambda: restorable() >= second, 120, "the writes are shipped")
+    return second

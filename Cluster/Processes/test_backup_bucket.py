@@ -1,6 +1,7 @@
 """Backups in buckets as operators set them up: the manual's policy, versioning, Object Lock and lifecycle rules."""
 
 import base64
+import gzip
 import hashlib
 import json
 import re
@@ -93,6 +94,11 @@ def test_versioned_locked_and_archiving_buckets(directory):
                 assert len(backups.run(cluster, "list", "--from", f"s3://{bucket}/b")["backups"]) == 1
                 backups.run(cluster, "restore", "--from", f"s3://{bucket}/b", "--table", "t.kv", "--as", bucket)
                 assert opened.execute(f"SELECT v FROM t.{bucket}").one().v == "new"
+            access = ("--s3-endpoint", f"http://127.0.0.1:{server.server_port}", "--s3-credentials-file", credentials)
+            exporting = ("--from", "s3://films/b", "--table", "t.kv", "--to", directory / "export")
+            cluster.marquee("backup", "export", *access, *exporting)
+            exported = (directory / "export/data/part-0001.jsonl.gz").read_bytes()
+            assert gzip.decompress(exported) == b'{"k":1,"v":"new"}\n'
             assert notes["films"] == [] and chunks("films", "&versions=") == chunks("films")
             assert "Object Lock" in notes["locked"][0]
 
