@@ -14,7 +14,6 @@ from decimal import Decimal
 
 import backups
 import cluster as cluster_module
-import duckdb
 import harness
 import pytest
 import releases
@@ -24,6 +23,8 @@ from cassandra.util import Date, Duration, SortedSet, Time
 from cluster import MARQUEE, load_schemas, wait_until
 from command_line import private_file
 from strict_load import make_table, session
+
+duckdb = pytest.importorskip("duckdb", reason="DuckDB needs Python 3.11")
 
 # By CQL type: a usual value and an extreme one.
 VALUES = {

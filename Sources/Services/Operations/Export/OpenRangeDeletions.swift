@@ -1,5 +1,6 @@
 // The range deletions that cover a position which moves forward through a partition.
 
+import Base
 import Data
 
 /// A deletion is dropped if another is as new and ends no earlier. So a queue's "all before x" deletions take one slot.
@@ -14,7 +15,7 @@ struct OpenRangeDeletions {
     guard range.start.lexicographicallyPrecedes(range.end) else { return }
     move(to: range.start)
     let timestamp = range.deletion.timestampMicroseconds
-    var index = firstEnding(before: range.end)
+    var index = ranges.partitionPoint { !$0.end.lexicographicallyPrecedes(range.end) }
     if index > 0, ranges[index - 1].deletion.hides(timestamp) { return }
     if index > 0, ranges[index - 1].end == range.end { index -= 1 }
     let superseded = ranges[index...].prefix { range.deletion.hides($0.deletion.timestampMicroseconds) }.indices
@@ -29,15 +30,5 @@ struct OpenRangeDeletions {
 
   private mutating func move(to position: [UInt8]) {
     while let last = ranges.last, !position.lexicographicallyPrecedes(last.end) { ranges.removeLast() }
-  }
-
-  private func firstEnding(before end: [UInt8]) -> Int {
-    var low = 0
-    var high = ranges.count
-    while low < high {
-      let middle = (low + high) / 2
-      if ranges[middle].end.lexicographicallyPrecedes(end) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 }
