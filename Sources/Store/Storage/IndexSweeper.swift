@@ -98,8 +98,10 @@ final class IndexSweeper {
   }
 
   /// Whether the entry's row, as this node has it, still has the entry.
+  /// - Parameter querySeconds: a query's clock, by which an expired value counts as gone although it is still stored.
   func isNeeded(
-    _ entry: IndexEntry, by index: LocalIndex, _ iterator: inout DatabaseIterator, readBytes: inout Int
+    _ entry: IndexEntry, by index: LocalIndex, at querySeconds: Int64 = 0, _ iterator: inout DatabaseIterator,
+    readBytes: inout Int
   ) throws(StorageFailure) -> Bool {
     // Earlier than any query's clock, so a value that one of them can still see keeps its entry.
     let now = store.purgeClock?.expiredBeforeForCompaction ?? 0
@@ -118,7 +120,9 @@ final class IndexSweeper {
       return true
     }
     readBytes += run.responseBytes
-    guard let current = try? run.partitions.flatMap(index.indexer.entries) else { return true }
+    let indexer = index.indexer
+    guard let current = try? run.partitions.flatMap({ try indexer.entries(of: $0, liveAtSeconds: querySeconds) })
+    else { return true }
     if current.contains(where: { $0.key == entry.key }) { return true }
     // A read that has ended among deleted rows has not shown that the partition is empty.
     return run.hasMore && run.partitions.allSatisfy { $0.liveRows(nowInSeconds: now) == 0 }

@@ -51,6 +51,8 @@ public struct IndexLookup: Equatable, Sendable {
   public var maxEntries = Int.max
   /// Restricts a vector search to rows and partitions with these fingerprints (`RowFingerprint`).
   public var fingerprints: [UInt32]?
+  /// As `ReadCommand.nowInSeconds`. A vector search passes over what has expired by then.
+  public var nowInSeconds: Int64 = 0
   /// Whether the coordinator asks again after an answer that `isLoading`.
   public private(set) var isRepeatable = true
 
@@ -108,6 +110,7 @@ extension IndexLookup: ByteCodable {
     writer.flag(isMajorityRead)
     workload.encode(to: &writer)
     writer.flag(isRepeatable)
+    writer.int64(nowInSeconds)
     writer.varint(UInt64(maxEntries))
     writer.list(otherTerms) { writer, other in
       writer.uint32(other.index)
@@ -144,6 +147,7 @@ extension IndexLookup: ByteCodable {
       return
     }
     isRepeatable = try reader.flag()
+    nowInSeconds = try reader.int64()
     maxEntries = Int(clamping: try reader.varint())
     for _ in 0..<(try reader.count(max: Self.maxOtherTerms)) {
       otherTerms.append(OtherTerm(index: try reader.uint32(), term: try reader.lengthPrefixed()))

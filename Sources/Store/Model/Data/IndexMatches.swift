@@ -9,7 +9,8 @@ public struct IndexMatches: Equatable, Sendable {
   public var hasMore = false
   /// So many entries match that a scan of the table is cheaper. There are no entries then.
   public var isUnselective = false
-  /// A vector index is still being loaded into memory, and the lookup must be repeated. There are no entries then.
+  /// A vector index is still being loaded or cleared of dead rows, and the lookup must be repeated. There are no
+  /// entries then.
   public var isLoading = false
   /// The stored entries that were looked at.
   public var entriesRead = 0

@@ -102,10 +102,13 @@ public final class Indexer: Sendable {
     }
   }
 
-  public func entries(of partition: Partition) throws(DecodeError) -> [IndexEntry] {
+  /// - Parameter liveAtSeconds: cells that have expired by then are left out.
+  public func entries(of partition: Partition, liveAtSeconds: Int64 = 0) throws(DecodeError) -> [IndexEntry] {
     var found: [IndexEntry] = []
     for entry in partition.entries where entry.isRow {
-      found += entries(of: try entry.row(), partition.key, entry)
+      var row = try entry.row()
+      if liveAtSeconds > 0 { row.cells.removeAll { !$0.isLive(nowInSeconds: liveAtSeconds) } }
+      found += entries(of: row, partition.key, entry)
     }
     return found
   }

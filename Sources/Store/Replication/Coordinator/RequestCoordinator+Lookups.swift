@@ -55,9 +55,9 @@ extension RequestCoordinator {
     lookUp(request, tries: 0) { [self] result in
       guard case .success(let matches) = result, matches.isLoading else { return completion(result) }
       guard waitsLeft > 0 else {
-        return completion(.failure(.overloaded("The vector index is still being loaded into memory. Retry later")))
+        return completion(.failure(.overloaded("The vector index is still being loaded or cleaned. Retry later")))
       }
-      request.trace?.record("Waiting for the vector index to be loaded into memory")
+      request.trace?.record("Waiting for the vector index to be loaded or cleaned")
       lookUp(request, waitsLeft: waitsLeft - 1, completion: completion)
     }
   }

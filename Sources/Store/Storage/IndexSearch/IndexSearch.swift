@@ -56,7 +56,7 @@ public final class IndexSearch {
 
   public var heldBytes: Int { lookup.byteCount + search.heldBytes }
 
-  /// Whether it waits for a vector index to be loaded into memory.
+  /// Whether it is loading or cleaning a vector index, so that a repeated search would get further.
   public var isLoading: Bool { shortlist?.isLoading ?? false }
 
   private var shortlist: VectorShortlist? { (search as? NearestSearch)?.shortlist }

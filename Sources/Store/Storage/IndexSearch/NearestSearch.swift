@@ -1,8 +1,8 @@
 // Finds the entries that are nearest to a vector. It scores the stored vectors that `VectorShortlist` names, and then
 // those that are not in memory.
 //
-// Deleted rows keep their entries until they are swept. Once a search meets one, it checks every candidate against its
-// row here, and takes the stale ones out of the packed vectors. So a large deletion slows only one search.
+// Deleted and expired rows keep their entries until they are swept. Once a search meets one, it checks every candidate
+// against its row here, and takes the stale ones out of the packed vectors. So each slows only one search.
 
 import Base
 import Data
@@ -69,7 +69,8 @@ final class NearestSearch: SteppedSearch {
     var rowBytes = 0
     for (offset, candidate) in candidates.enumerated() {
       if offset == 0 || staleEntries + stale.count > 0,
-        try !store.indexes.sweeper.isNeeded(IndexEntry(key: candidate.key), by: index, &rows, readBytes: &rowBytes)
+        try !store.indexes.sweeper.isNeeded(
+          IndexEntry(key: candidate.key), by: index, at: lookup.nowInSeconds, &rows, readBytes: &rowBytes)
       {
         stale.append(candidate)
         continue

@@ -26,13 +26,13 @@ struct PackedVectors: Sendable {
     var keys: [UInt8] = []
     var keyStarts: [UInt32] = [0]
     var rows: [RowFingerprint] = []
-    /// Empty until one is removed.
-    var isRemoved: [Bool] = []
+    /// For each vector, the second from which it is known to be dead. Empty until one is.
+    var deadSince: [Int64] = []
 
     func key(at index: Int) -> [UInt8] { Array(keys[Int(keyStarts[index])..<Int(keyStarts[index + 1])]) }
 
-    func appendWanted(by restriction: RowRestriction?, to candidates: inout [cvectors_candidate]) {
-      for index in rows.indices where isRemoved.isEmpty || !isRemoved[index] {
+    func appendWanted(by restriction: RowRestriction?, at seconds: Int64, to candidates: inout [cvectors_candidate]) {
+      for index in rows.indices where deadSince.isEmpty || seconds < deadSince[index] {
         guard restriction?.allows(rows[index]) != false else { continue }
         candidates.append(cvectors_candidate(index: UInt32(index), sum: 0))
       }
@@ -94,18 +94,18 @@ struct PackedVectors: Sendable {
     return true
   }
 
-  /// Later searches pass it over. Its memory is not freed.
-  mutating func remove(number: Int) {
+  /// Searches pass it over unless their clocks are earlier, since it may only have expired. Its memory is not freed.
+  mutating func remove(number: Int, sinceSeconds: Int64) {
     let chunk = number / vectorsPerChunk
-    if chunks[chunk].isRemoved.isEmpty { chunks[chunk].isRemoved = [Bool](repeating: false, count: vectorsPerChunk) }
-    chunks[chunk].isRemoved[number % vectorsPerChunk] = true
+    if chunks[chunk].deadSince.isEmpty { chunks[chunk].deadSince = [Int64](repeating: .max, count: vectorsPerChunk) }
+    chunks[chunk].deadSince[number % vectorsPerChunk] = sinceSeconds
   }
 
   /// The vectors that may be nearest, best first.
   /// - Parameter minRank: vectors that surely rank before it are left out.
   /// - Returns: nil if the scores for this query cannot be bounded.
   func candidates(
-    nearestTo vector: [UInt8], among restriction: RowRestriction?, minRank: UInt32, limit: Int
+    nearestTo vector: [UInt8], among restriction: RowRestriction?, at seconds: Int64, minRank: UInt32, limit: Int
   ) -> [Candidate]? {
     guard var point = point(vector), point.allSatisfy(\.isFinite) else { return nil }
     let common = zip(point, centre).map { $0 * $1 }
@@ -122,10 +122,10 @@ struct PackedVectors: Sendable {
     for (number, chunk) in chunks.enumerated() {
       let margin = margin(query, offset: offset + offsetError, over: floor)
       remaining.removeAll(keepingCapacity: true)
-      if restriction == nil, chunk.isRemoved.isEmpty {
+      if restriction == nil, chunk.deadSince.isEmpty {
         remaining += all[..<chunk.rows.count]
       } else {
-        chunk.appendWanted(by: restriction, to: &remaining)
+        chunk.appendWanted(by: restriction, at: seconds, to: &remaining)
       }
       for (columns, part) in zip(chunk.columns, parts) {
         columns.narrow(&remaining, roundings: chunk.roundings, query: part, margin: margin)

@@ -127,10 +127,10 @@ final class VectorCache {
 
   /// Takes out vectors whose rows no longer have them. Those of the pending batch stay: their rows cannot be read yet.
   /// - Returns: how many were taken out.
-  func remove(_ stale: [PackedVectors.Candidate], from vectors: CachedVectors) -> Int {
+  func remove(_ stale: [PackedVectors.Candidate], from vectors: CachedVectors, sinceSeconds: Int64) -> Int {
     let firstPending = vectors.lastWrite.flatMap { store.isPending($0.ticket) ? $0.number : nil } ?? .max
     let committed = stale.filter { $0.number < firstPending }
-    for candidate in committed { vectors.packed.remove(number: candidate.number) }
+    for candidate in committed { vectors.packed.remove(number: candidate.number, sinceSeconds: sinceSeconds) }
     return committed.count
   }
 

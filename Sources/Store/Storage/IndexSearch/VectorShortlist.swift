@@ -25,6 +25,7 @@ final class VectorShortlist {
   private let scorer: VectorScorer
   private let restriction: RowRestriction?
   private let minRank: UInt32
+  private let nowInSeconds: Int64
   private let entriesPerStep: Int
   private var limit: Int
   private var vectors: CachedVectors?
@@ -34,16 +35,18 @@ final class VectorShortlist {
   private var isAbandoned = false
   /// How many of the last candidates were stale, and are gone from the packed vectors.
   private var removedCount = 0
+  private var hasRemoved = false
 
   init(_ lookup: IndexLookup, _ scorer: VectorScorer, _ restriction: RowRestriction?) {
     self.scorer = scorer
     self.restriction = restriction
+    nowInSeconds = lookup.nowInSeconds
     minRank = Self.rank(at: lookup.positions.first?.start ?? [])
     entriesPerStep = min(max(16, lookup.limit + 1), Self.maxEntriesPerStep)
     limit = 64 + 4 * max(0, lookup.limit)
   }
 
-  var isLoading: Bool { !isAbandoned && vectors != nil && vectors?.loadedCount == nil }
+  var isLoading: Bool { !isAbandoned && vectors != nil && (vectors?.loadedCount == nil || hasRemoved) }
 
   /// - Parameter cutoff: positions after it cannot be in the answer.
   func step(in index: LocalIndex, _ cache: VectorCache, cutoff: [UInt8]?) throws(StorageFailure) -> Step {
@@ -67,21 +70,24 @@ final class VectorShortlist {
     isImmediate = cache.areFew(vectors)
     needsCandidates = true
     guard isImmediate else { return .wait }
-    take(vectors.packed.candidates(nearestTo: scorer.vector, among: restriction, minRank: minRank, limit: limit))
+    take(
+      vectors.packed.candidates(
+        nearestTo: scorer.vector, among: restriction, at: nowInSeconds, minRank: minRank, limit: limit))
     return try step(in: index, cache, cutoff: cutoff)
   }
 
   func didRead(_ count: Int, stale: [PackedVectors.Candidate], _ cache: VectorCache) {
     candidates?.removeFirst(count)
-    if let vectors { removedCount += cache.remove(stale, from: vectors) }
+    if let vectors { removedCount += cache.remove(stale, from: vectors, sinceSeconds: nowInSeconds) }
+    if removedCount > 0 { hasRemoved = true }
   }
 
   /// Scans the packed vectors on a worker, if the next step needs that.
   /// - Returns: whether `completion` will be called.
   func resume(on workers: any Workers, completion: @escaping () -> Void) throws(WorkersRefused) -> Bool {
     guard needsCandidates, let packed = vectors?.packed else { return false }
-    try workers.run { [scorer, restriction, minRank, limit] in
-      packed.candidates(nearestTo: scorer.vector, among: restriction, minRank: minRank, limit: limit)
+    try workers.run { [scorer, restriction, nowInSeconds, minRank, limit] in
+      packed.candidates(nearestTo: scorer.vector, among: restriction, at: nowInSeconds, minRank: minRank, limit: limit)
     } completion: { [self] found in
       take(found)
       completion()

@@ -102,6 +102,19 @@ import Testing
     #expect(cluster.rows(statement, at: .all) == ["5", "1000"])
   }
 
+  @Test func expiredVectorsAreSkippedOnTheReplicasButNotForAnEarlierClock() throws {
+    let table = "CREATE TABLE t (k int PRIMARY KEY, e vector<float, 2>)"
+    let cluster = try IndexedCluster([table, Self.byDistance])
+    cluster.load((0..<600).map { "INSERT INTO t (k, e) VALUES (\($0), [\($0), 0]) USING TTL \($0 < 500 ? 10 : 0)" })
+    let earlier = cluster.bed.clock.wallMicroseconds / 1_000_000 + 8
+    cluster.bed.clock.advance(.seconds(11))
+    let statement = "SELECT k FROM t ORDER BY e ANN OF [0, 0] LIMIT 2"
+    let first = cluster.measure(statement, at: .all)
+    #expect(first.rows == ["500", "501"] && first.reads == 2)
+    #expect(cluster.measure(statement, at: .all).entries < 60)
+    #expect(cluster.bed.rows(statement) { $0.nowInSeconds = earlier } == ["0", "1"])
+  }
+
   @Test func aStaticVectorRanksAllRowsOfItsPartition() throws {
     let table = "CREATE TABLE t (p int, c int, v int, e vector<float, 2> static, PRIMARY KEY (p, c))"
     let cluster = try IndexedCluster([table, Self.byDistance] + Self.indexes("v"))

@@ -66,6 +66,7 @@ final class NearestRows {
       positions: [ClusteringRange(start: start, end: [])], limit: limit)
     lookup.fingerprints = fingerprints
     lookup.maxEntries = maxEntries
+    lookup.nowInSeconds = command.nowInSeconds
     access.lookUp(lookup) { [self] result in
       switch result {
       case .failure(let failure): completion(.failed(failure))
