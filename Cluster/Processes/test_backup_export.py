@@ -305,6 +305,12 @@ def test_a_damaged_object_and_a_full_disk_are_named_and_leave_nothing_complete(d
     assert f"{chunk} is missing" in refusal(*words, folder)
     assert not looks_complete(folder)
     chunk.write_bytes(whole)
+    rings = {file: file.read_bytes() for file in target.glob("rings/*")}
+    for file, content in rings.items():
+        file.write_bytes(content[:-1])
+    assert f"{target}/rings/" in refusal(*words, directory / "newest")
+    for file, content in rings.items():
+        file.write_bytes(content)
     export(*words, folder)
     assert read(folder) == rows
 

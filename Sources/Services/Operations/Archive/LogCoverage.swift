@@ -93,6 +93,15 @@ public struct LogCoverage {
     return hostIDs.count >= ((timely.isEmpty ? stretches : timely).map(\.needed).max() ?? 1)
   }
 
+  /// The name of a damaged ring that keeps the seconds after `reach` from being restored.
+  func damagedRing(after reach: Int64) -> String? {
+    let changes = rings.sorted { ($0.value.epoch, $0.key) < ($1.value.epoch, $1.key) }
+    let current = (reach - Self.overlapSeconds...reach + Self.marginSeconds).compactMap { time in
+      changes.last { $0.value.seconds <= time }
+    }
+    return current.first { $0.value.quorums == nil }?.key
+  }
+
   /// How many nodes have shipped something.
   public var hostCount: Int { Set(stretches.map(\.hostID)).count }
 

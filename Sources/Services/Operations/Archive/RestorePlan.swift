@@ -16,6 +16,8 @@ public struct RestorePlan {
   public private(set) var definitions: ClusterMetadata
   /// Whether the log goes on after a gap that ends the restorable seconds.
   public let hasLaterGap: Bool
+  /// The path of a damaged object that ends the restorable seconds.
+  public let damagedObject: String?
   /// Whether the cluster has gone on in another history.
   public let isSuperseded: Bool
   let manifest: Manifest
@@ -46,6 +48,7 @@ public struct RestorePlan {
     self.seconds = chosen
     isSuperseded = newestHistory > base.history
     hasLaterGap = coverage.spans.last?.upperBound ?? 0 > reach + Self.lastingGapSeconds
+    damagedObject = coverage.damagedRing(after: reach).map { "\(target.address)/rings/\($0)" }
     manifest = try await target.manifest(of: base)
     definitions = manifest.definitions
     if chosen > base.seconds { logged = objects.filter { $0.oldestSeconds ?? .max < chosen } }

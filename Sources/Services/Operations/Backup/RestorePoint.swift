@@ -30,7 +30,8 @@ public struct RestorePoint {
     }
     let source = history.map { "history \($0)" } ?? "\(target.address)"
     throw BackupFailure(
-      "\(timeText(seconds)) cannot be restored from \(source). Choose from: \(windows.joined(separator: ", "))")
+      "\(timeText(seconds)) cannot be restored from \(source). Choose from: \(windows.joined(separator: ", "))"
+        + ". If that is less than you expect, `marquee backup verify` names damaged objects")
   }
 
   /// Without a time, it takes the newest at which the table existed.
@@ -39,9 +40,14 @@ public struct RestorePoint {
     -> BackedUpTable
   {
     let plan = try await self.plan(from: target)
+    let schema = plan.definitions.schema
+    if let view = schema.keyspaces[source.keyspace]?.views[source.table]?.viewSource,
+      let table = schema.table(id: view.tableID)
+    {
+      throw BackupFailure("\(source) is a materialized view, which stores no rows: name \(TableName(table)) instead")
+    }
     if let seconds {
-      guard let keyspace = plan.definitions.schema.keyspaces[source.keyspace], let table = keyspace.tables[source.table]
-      else {
+      guard let keyspace = schema.keyspaces[source.keyspace], let table = keyspace.tables[source.table] else {
         throw BackupFailure(
           "\(source) did not exist at \(timeText(seconds)): check the name, or leave out --at for its last state")
       }
@@ -67,6 +73,9 @@ public struct RestorePoint {
     var warnings: [String] = []
     if seconds == nil, plan.hasLaterGap {
       warnings.append("The write log has a gap after \(timeText(plan.seconds)), so later writes cannot be restored.")
+    }
+    if seconds == nil, let path = plan.damagedObject {
+      warnings.append("\(path) is damaged, so writes after \(timeText(plan.seconds)) cannot be restored.")
     }
     if history == nil, plan.isSuperseded {
       let newer = seconds == nil ? "which has no base backup yet" : "and may have undone these writes"

@@ -57,6 +57,11 @@ public struct TableExport {
 
   private func export(resuming checkpoint: ExportManifest?) async throws -> Outcome {
     let found = try await find(resuming: checkpoint)
+    if request.point.seconds == nil, checkpoint == nil, let path = found.plan.damagedObject {
+      throw BackupFailure(
+        "\(path) is truncated or altered, so nothing after \(timeText(found.plan.seconds)) can be read: put it back, or"
+          + " give that time with --at")
+    }
     let selection = try ColumnSelection(of: found.table, request)
     let hasAccounts = ServiceTable.keyspaces.contains(found.table.keyspace)
     let erasures = hasAccounts ? try await target.erasures(after: found.plan.base) : []
@@ -73,6 +78,7 @@ public struct TableExport {
       longestLineBytes: Int(manifest.files.map(\.longestLineBytes).max() ?? 0))
     try await folder.publish(manifest, script: script.text)
     var notes = request.point.warnings(about: found.plan) + [found.droppedNote].compactMap(\.self)
+    if request.tokens != .all { notes.append("This is only a part of the table: the tokens \(request.tokens.text).") }
     if !selection.withheld.isEmpty {
       let names = selection.withheld.joined(separator: ", ")
       notes.append("These masked or secret columns are left out without --unmask: \(names).")
