@@ -40,7 +40,8 @@ SCHEMA = [
     "CREATE KEYSPACE plans WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
     "CREATE TABLE plans.orders (shop int, id int, customer int, body blob, PRIMARY KEY (shop, id))",
     "CREATE TABLE plans.flagged (id int PRIMARY KEY, paid int, open int, body blob)",
-    f"CREATE TABLE plans.films (id int PRIMARY KEY, half int, tenth int, thousandth int, e vector<float, {DIMENSIONS}>)",
+    "CREATE TABLE plans.films (id int PRIMARY KEY, half int, tenth int, thousandth int,"
+    f" e vector<float, {DIMENSIONS}>)",
     "CREATE INDEX ON plans.orders (customer) USING 'sai'",
     *(f"CREATE INDEX ON plans.flagged ({column}) USING 'sai'" for column in ("paid", "open")),
     *(f"CREATE INDEX ON plans.films ({column}) USING 'sai'" for column in FILTERS),

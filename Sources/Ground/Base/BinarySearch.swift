@@ -1,3 +1,5 @@
+// Binary search, which the standard library lacks.
+
 extension RandomAccessCollection where Index == Int {
   /// The index of the first element that is not `isBefore`, in a collection that has all those first.
   @inlinable

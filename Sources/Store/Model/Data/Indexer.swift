@@ -67,7 +67,7 @@ public final class Indexer: Sendable {
 
   public var isView: Bool { if case .view = source { true } else { false } }
 
-  /// Of an index on vectors; otherwise 0.
+  /// The length of the indexed vectors; 0 for any other index.
   public var dimensions: Int {
     guard case .vector(let column) = source, case .vector(_, let dimensions) = column.type else { return 0 }
     return dimensions

@@ -5,7 +5,7 @@ import Base
 
 public struct RowFingerprint: Sendable {
   public let token: Token
-  /// Of the row; the same as `ofPartition` if the position has no clustering.
+  /// The row's hash; the same as `ofPartition` if the position has no clustering.
   public let value: UInt32
 
   /// - Parameter position: as `IndexKey` encodes it.

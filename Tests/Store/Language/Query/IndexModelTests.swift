@@ -59,7 +59,7 @@ private final class Run {
   struct Shape: CustomStringConvertible {
     var partitions: Int
     var rowsPerPartition: Int
-    /// Of all queries, per hundred.
+    /// Its percentage of all queries.
     var share: Double
     var nodes = 3
     /// Whether writes reach only a quorum.

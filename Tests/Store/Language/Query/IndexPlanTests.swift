@@ -30,7 +30,8 @@ import Testing
     let cluster = try IndexedCluster([table] + Self.indexes("odd", "even", "rare", "u"))
     cluster.load(
       (0..<3_000).map {
-        "INSERT INTO t (k, odd, even, rare, u) VALUES (\($0), \($0 % 2), \($0 % 300 == 1 ? 1 : 1 - $0 % 2), \($0 % 101), \($0))"
+        "INSERT INTO t (k, odd, even, rare, u)"
+          + " VALUES (\($0), \($0 % 2), \($0 % 300 == 1 ? 1 : 1 - $0 % 2), \($0 % 101), \($0))"
       })
     for level in [Consistency.one, .quorum] {
       let broad = cluster.measure("SELECT k FROM t WHERE odd = 1 AND even = 1", at: level)
@@ -77,7 +78,8 @@ import Testing
     let cluster = try IndexedCluster([table, Self.byDistance] + Self.indexes("half", "tenth", "far"))
     cluster.load(
       (0..<4_000).map {
-        "INSERT INTO t (p, c, half, tenth, far, e) VALUES (\($0 % 4), \($0), \($0 % 2), \($0 % 10), \($0 / 2_000), [\($0), 0])"
+        "INSERT INTO t (p, c, half, tenth, far, e)"
+          + " VALUES (\($0 % 4), \($0), \($0 % 2), \($0 % 10), \($0 / 2_000), [\($0), 0])"
       })
     let filters = ["half = 1": [1, 3], "tenth = 3": [3, 13], "far = 1": [2_000, 2_001], "p = 2": [2, 6]]
     for (filter, nearest) in filters {
