@@ -124,10 +124,26 @@ struct PendingRead {
         : .readDigest(request: request, round: round, from: hostID))
   }
 
-  /// Asks one replica more, for data unless data is there; says whether there was one.
+  /// Asks one replica more, for data unless data is there; says whether there was one. A remote datacenter that has
+  /// not answered at all may be down, so each replica that was asked there is replaced by one elsewhere.
   mutating func askSpare(_ request: UInt64, into directives: inout [ReadCore.Directive]) -> Bool {
-    guard requirement.each.isEmpty, let index = spare(nil) else { return false }
-    ask(request, index, forData: phase != .comparing || responses.isEmpty, into: &directives)
+    guard requirement.each.isEmpty, let first = spare(nil) else { return false }
+    var silent: [Int] = []
+    var answered: Set<Int> = [slots[0].datacenter]
+    for slot in slots {
+      switch slot.state {
+      case .askedDigest, .askedData: silent.append(slot.datacenter)
+      case .digest, .data, .repairing, .holds: answered.insert(slot.datacenter)
+      case .spare, .late, .failed: break
+      }
+    }
+    let forData = phase != .comparing || responses.isEmpty
+    let before = directives.count
+    for datacenter in silent where !answered.contains(datacenter) {
+      let spares = slots.map(\.datacenter).filter { $0 != datacenter }.compactMap(spare)
+      if let index = spares.first { ask(request, index, forData: forData, into: &directives) }
+    }
+    if directives.count == before { ask(request, first, forData: forData, into: &directives) }
     return true
   }
 

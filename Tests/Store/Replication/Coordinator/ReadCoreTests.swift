@@ -338,6 +338,26 @@ struct ReadBed {
     #expect(bed.advance(.seconds(1)).isEmpty)
   }
 
+  @Test func aSilentDatacenterIsReplacedByAnother() {
+    let hosts = (1...9).map { UUID(high: 0, low: $0) }
+    var core = ReadCore(timeout: .seconds(5))
+    var directives: [ReadCore.Directive] = []
+    core.start(
+      1, command: bed.command,
+      replicas: hosts.enumerated().map { ReplicaState(hostID: $1, isAlive: true, datacenter: $0 / 3) },
+      requirement: Requirement(total: 5), consistency: .quorum, speculation: .after(.milliseconds(100)), now: bed.start,
+      into: &directives)
+    core.replied(1, round: 0, from: hosts[0], .success(.data(bed.answer(1))), into: &directives)
+    directives = []
+    core.advance(now: bed.start + .seconds(1), into: &directives)
+    #expect(directives == hosts[6...7].map { .readDigest(request: 1, round: 0, from: $0) })
+    directives = []
+    for host in hosts[1...2] + hosts[6...7] {
+      core.replied(1, round: 0, from: host, .success(.digest(bed.answer(1).digest)), into: &directives)
+    }
+    #expect(directives == bed.done(1))
+  }
+
   @Test mutating func eachQuorumAsksAQuorumOfEach() {
     let each = Requirement(
       total: 4, each: [.init(datacenter: 0, required: 2, name: "dc1"), .init(datacenter: 1, required: 2, name: "dc2")])
