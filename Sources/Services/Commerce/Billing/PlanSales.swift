@@ -46,6 +46,10 @@ final class PlanSales: PlanSeller {
     try await store.standing(of: account)?.summary
   }
 
+  func stampedPlan(of account: UUID) async throws -> StampedPlan? {
+    try await store.stampedStanding(of: account).map { StampedPlan(terms: $0.standing.summary?.terms, stamp: $0.stamp) }
+  }
+
   func nextCharge(of account: UUID) async throws -> NextCharge? { try await store.read(account).books.nextCharge }
 
   func cancellationPath(for account: UUID, email: String) -> String? { links.path(for: account, email: email) }

@@ -7,8 +7,15 @@ import Viewers
 import Web
 import World
 
+/// What a change of an account reads first, begun early by a caller that has other reads to wait for. Loop-bound.
+public struct AccountReadAhead {
+  fileprivate let record: Pending<AccountRecord>
+  fileprivate let watchers: Pending<[UUID]>
+}
+
 /// Loop-bound.
 public final class AccountStore {
+  private static let maxLateNoticeTries = 5
   /// Each one that fails is another's success.
   private static let maxTries = 24
   private static let table = "marquee_strong.accounts"
@@ -22,6 +29,7 @@ public final class AccountStore {
 
   private let session: StrongSession
   private let entropy: any Entropy
+  private let spawner: Spawner
   private let turns = Turns<UUID>()
   public let signOuts: SignOutList
   public let watchers: AccountWatchers
@@ -30,6 +38,7 @@ public final class AccountStore {
     self.session = session
     self.signOuts = signOuts
     entropy = world.entropy
+    spawner = world.spawner
     watchers = AccountWatchers(session: session, clock: world.clock)
   }
 
@@ -83,14 +92,24 @@ public final class AccountStore {
     return try await session.readCommitted(select).first.map(PlayingStream.init)
   }
 
+  public func readAhead(_ userID: UUID) -> AccountReadAhead {
+    AccountReadAhead(
+      record: spawner.begin { try await self.read(userID) },
+      watchers: spawner.begin { try await self.watchers.all(of: userID) })
+  }
+
   /// Changes an account by what it is at that moment.
-  /// - Parameter decide: what is answered and written; asked again where others were faster, or nobody could say what
-  ///   became of it: so it must know its own change when it sees it. Without statements nothing is written.
+  /// - Parameters:
+  ///   - readAhead: saves the first try its reads. A watcher that registers after them gets its notice just after the
+  ///     answer, so it is not for a sign-out.
+  ///   - decide: what is answered and written; asked again where others were faster, or nobody could say what became of
+  ///     it: so it must know its own change when it sees it. Without statements nothing is written.
   /// - Throws: what `decide` does; `request` where no quorum answers.
   public func change<Answer>(
-    _ userID: UUID, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
+    _ userID: UUID, readAhead: AccountReadAhead? = nil,
+    _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
-    try await change(userID, announcesSignOuts: true, decide)
+    try await change(userID, announcesSignOuts: true, readAhead: readAhead, decide)
   }
 
   /// Removes sessions that were last used before the cutoff, with their streams and downloads. All of their tokens must
@@ -106,16 +125,19 @@ public final class AccountStore {
     // Most accounts have none, and need no consensus round.
     let rows = try await session.readCommitted(SimpleStatement(Self.selectAccount, [.uuid(userID)]))
     guard !removals(try Self.record(of: rows)).isEmpty else { return }
-    try await change(userID, announcesSignOuts: false) { ((), removals($0)) }
+    try await change(userID, announcesSignOuts: false, readAhead: nil) { ((), removals($0)) }
   }
 
   private func change<Answer>(
-    _ userID: UUID, announcesSignOuts: Bool, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
+    _ userID: UUID, announcesSignOuts: Bool, readAhead: AccountReadAhead?,
+    _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
     await turns.wait(for: userID)
     defer { turns.end(userID) }
+    var readAhead = readAhead
     for _ in 0..<Self.maxTries {
-      let record = try await read(userID)
+      let early = readAhead.take()
+      let record = if let early { try await early.record.result().get() } else { try await read(userID) }
       let (answer, statements) = try await decide(record)
       guard !statements.isEmpty else { return answer }
       // Here, so that no way of ending a session can forget it.
@@ -124,15 +146,39 @@ public final class AccountStore {
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.uuid(entropy.uuid()), .uuid(userID), .uuid(record.version)])
-      // Watchers hear of it before, in case this node dies, and after, in case one has registered meanwhile.
       let endsStream = record.streams.contains { statements.contains(Self.remove($0, of: userID)) }
-      if endsStream { try await watchers.notify(of: userID) }
-      let outcome = try await session.change([fence] + statements)
-      if endsStream { try await watchers.notify(of: userID) }
+      let outcome =
+        endsStream
+        ? try await commit(notifying: [fence] + statements, of: userID, early)
+        : try await session.change([fence] + statements)
       if case .applied = outcome { return answer }
       sometimes("an account's change made again")
     }
     throw QueryFailure.request(.overloaded("too many concurrent changes to one account"))
+  }
+
+  /// Watchers hear of it before, in case this node dies, and after, in case one has registered meanwhile.
+  private func commit(
+    notifying statements: [SimpleStatement], of userID: UUID, _ readAhead: AccountReadAhead?
+  ) async throws -> ChangeOutcome {
+    guard let readAhead else {
+      try await watchers.notify(of: userID)
+      let outcome = try await session.change(statements)
+      try await watchers.notify(of: userID)
+      return outcome
+    }
+    try await watchers.notify(try await readAhead.watchers.result().get(), of: userID)
+    let outcome = try await session.change(statements)
+    // It must outlast the request and its deadline.
+    RequestContext(id: "notices", priority: .streaming).starting {
+      _ = spawner.spawn { [self] in
+        for _ in 0..<Self.maxLateNoticeTries {
+          if (try? await watchers.notify(of: userID)) != nil { return }
+          guard (try? await spawner.sleep(.milliseconds(200))) != nil else { return }
+        }
+      }
+    }
+    return outcome
   }
 }
 

@@ -28,13 +28,22 @@ public struct AccountWatchers {
     return try await session.writeAtQuorum(SimpleStatement(insert, [.uuid(userID), .uuid(watcher)]))
   }
 
+  func all(of userID: UUID) async throws(QueryFailure) -> [UUID] {
+    let select = "SELECT watcher FROM marquee_strong.account_watchers WHERE user_id = ?"
+    let rows = try await session.readCommittedIfCreated(SimpleStatement(select, [.uuid(userID)])) ?? .none
+    return try rows.map { row throws(QueryFailure) in try row.required("watcher") }
+  }
+
   /// - Throws: unless every watcher has its notice.
   public func notify(of userID: UUID) async throws(QueryFailure) {
-    let select = "SELECT watcher FROM marquee_strong.account_watchers WHERE user_id = ?"
-    for row in try await session.readCommittedIfCreated(SimpleStatement(select, [.uuid(userID)])) ?? .none {
+    try await notify(try await all(of: userID), of: userID)
+  }
+
+  func notify(_ watchers: [UUID], of userID: UUID) async throws(QueryFailure) {
+    for watcher in watchers {
       let notice = SimpleStatement(
         "INSERT INTO marquee_strong.account_notices (watcher, at, user_id) VALUES (?, ?, ?)",
-        [.uuid(try row.required("watcher") as UUID), .timestamp(clock.wallSeconds * 1000), .uuid(userID)])
+        [.uuid(watcher), .timestamp(clock.wallSeconds * 1000), .uuid(userID)])
       try await session.write(notice, or: SimpleStatement(notice.text + " IF NOT EXISTS", notice.values))
     }
   }

@@ -4,8 +4,8 @@
 // A lease ends by the clock, and nodes' clocks differ: others' are held to be there a while longer. Heartbeats
 // extend it outside the account (StreamLeases.swift).
 //
-// A silent stream is removed when another begins. A metered one stays in the account, without a slot, because its
-// player cannot report a pause. It must pass the limit again to go on.
+// A silent stream is removed when another needs its slot. A metered one stays in the account, without a slot, because
+// its player cannot report a pause. It must pass the limit again to go on.
 
 import AccountRecords
 import Base
@@ -18,7 +18,9 @@ import World
 
 /// The part of `Streams` that playback uses, and that its tests replace.
 public protocol StreamSlots {
-  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) async throws
+  /// Starts the reads of `begin`.
+  func readAhead(_ userID: UUID) -> AccountReadAhead?
+  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead?) async throws
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
 }
 
@@ -114,19 +116,26 @@ public final class Streams: StreamSlots {
     }
   }
 
+  public func readAhead(_ userID: UUID) -> AccountReadAhead? { store.readAhead(userID) }
+
   /// Lets a device play.
   /// - Parameter limit: how many may at once.
   /// - Throws: `StreamRefusal`; `request` where no quorum answers.
-  public func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) async throws {
+  public func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead? = nil)
+    async throws
+  {
     var displaced = 0
-    try await store.change(userID) { record in
+    try await store.change(userID, readAhead: readAhead) { record in
       try record.check(stream.sessionID)
       if record.streams.contains(where: { $0.id == stream.id }) { return ((), []) }
       if record.streams.contains(where: { stream.isLate(after: $0, by: clock) }) {
         throw StreamRefusal.superseded
       }
       // A device plays one thing at a time: the next takes the place of the last.
-      let (others, silent) = try await sort(record.streams.filter { !$0.isSameDevice(as: stream) })
+      var others = record.streams.filter { !$0.isSameDevice(as: stream) }
+      var silent: [PlayingStream] = []
+      // Finding the silent ones takes a read, which is needed only if the slots may all be taken.
+      if others.count >= limit { (others, silent) = try await sort(others) }
       guard others.count < limit else { throw StreamRefusal.full(others) }
       var next = stream
       next.heldUntilMilliseconds = clock.wallMilliseconds + Self.leaseMilliseconds

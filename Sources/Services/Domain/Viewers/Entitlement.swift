@@ -5,6 +5,7 @@
 
 import Base
 import Sessions
+import World
 
 public struct Entitlement: Equatable, Sendable {
   public let limits: PlanLimits
@@ -46,6 +47,9 @@ public struct PlanCell {
     case serial, committed, lastKnown
   }
 
+  /// Longer than clocks differ and a change of plan takes to reach the cell.
+  private static let settledMicroseconds: Int64 = 30_000_000
+
   private let userID: UUID
   private let tier: Plan
   private let stamp: Int64?
@@ -79,17 +83,29 @@ public struct PlanCell {
     if let known, known.stamp == stamp { return known }
     return Entitlement(try await seller.terms(of: userID, tier: tier).limits, stamp: stamp)
   }
+
+  /// - Parameter plan: was read beside the cell, so it may be older. Nil if billing had nothing about the account.
+  /// - Returns: nil if the plan may have changed between the two reads.
+  fileprivate func entitlement(by plan: StampedPlan?, readAtMicroseconds: Int64) -> Entitlement? {
+    guard let stamp, stamp <= (plan?.stamp ?? readAtMicroseconds - Self.settledMicroseconds) else { return nil }
+    return Entitlement(PlanTerms(sold: plan?.terms, tier: tier).limits, stamp: stamp)
+  }
 }
 
-/// What an account is granted, by a serial read.
+/// What an account is granted, by a serial read. Billing is read at the same time, to save a round trip.
 public struct Payer {
   public let entitlement: Entitlement
   public let country: String?
 
   /// - Throws: as `PlanCell`.
-  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
+  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?, world: World) async throws {
+    let began = world.clock.wallMicroseconds
+    let plan =
+      seller?.supportsOwnPlans == true ? world.spawner.begin { try await seller?.stampedPlan(of: userID) } : nil
     let cell = try await PlanCell(userID, session, reading: .serial, seller: seller)
-    entitlement = try await cell.entitlement(known: nil)
+    var known: Entitlement?
+    if let plan { known = cell.entitlement(by: try await plan.result().get(), readAtMicroseconds: began) }
+    entitlement = try await cell.entitlement(known: known)
     country = cell.country
   }
 }
@@ -97,7 +113,13 @@ public struct Payer {
 extension PlanSeller {
   /// The plan of an account whose row in `marquee.users` has this tier.
   public func terms(of account: UUID, tier: Plan) async throws -> PlanTerms {
-    guard let terms = try await subscription(of: account)?.terms, !terms.isBuiltIn else { return PlanTerms(tier) }
-    return terms
+    PlanTerms(sold: try await subscription(of: account)?.terms, tier: tier)
+  }
+}
+
+extension PlanTerms {
+  /// The tier decides, unless the subscription has one of the operator's own plans.
+  fileprivate init(sold: PlanTerms?, tier: Plan) {
+    self = sold.flatMap { $0.isBuiltIn ? nil : $0 } ?? PlanTerms(tier)
   }
 }

@@ -20,6 +20,8 @@ public protocol PlanSeller: AnyObject {
 
   /// Reads one row. Nil if the account has never subscribed.
   func subscription(of account: UUID) async throws -> SubscriptionSummary?
+  /// The same plan, with the time of its last change.
+  func stampedPlan(of account: UUID) async throws -> StampedPlan?
   /// Nil unless the account has a paid subscription that renews.
   func nextCharge(of account: UUID) async throws -> NextCharge?
   /// The path of a page that cancels the subscription without a password. It works only while the account has this
@@ -28,6 +30,18 @@ public protocol PlanSeller: AnyObject {
   /// Works out how to continue a subscription that another system has sold, and changes nothing.
   /// - Throws: a `Problem` whose detail names the cause and the remedy.
   func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport
+}
+
+public struct StampedPlan {
+  /// Nil without a subscription.
+  public var terms: PlanTerms?
+  /// The write time that this plan's tier has, or will get, in `users.subscription`.
+  public var stamp: Int64
+
+  public init(terms: PlanTerms?, stamp: Int64) {
+    self.terms = terms
+    self.stamp = stamp
+  }
 }
 
 public struct NextCharge: Equatable, Sendable {

@@ -35,7 +35,7 @@ public final class OutageStartService: Service {
   private let seller: (any PlanSeller)?
   private let shelf: Shelf
   private let session: AvailableSession
-  private let spawner: Spawner
+  private let world: World
   private let graceLeft: () -> Duration?
   private var confirmed = 0
   private var refused = 0
@@ -48,7 +48,7 @@ public final class OutageStartService: Service {
     let period = Duration.seconds(host.settings[PlaybackSettings.self].outageGraceSeconds)
     graceLeft = { host.outageAge.map { period - $0 } }
     session = host.availableSession
-    spawner = host.world.spawner
+    world = host.world
     starts = OutageStarts(session: session)
     self.grace = grace
     self.streams = streams
@@ -84,7 +84,7 @@ public final class OutageStartService: Service {
 
   private func checkAll(_ round: JobRound) async throws {
     guard round.owns("outage_starts") else { return }
-    try await session.scan(OutageStarts.all, pageRows: 200, spawner: spawner) { page in
+    try await session.scan(OutageStarts.all, pageRows: 200, spawner: world.spawner) { page in
       guard !RequestContext.hasLackedQuorum else { return false }
       for start in page { try await starts.check(start) { try await check(start) } }
       return true
@@ -105,7 +105,7 @@ public final class OutageStartService: Service {
     guard let sessionID = stream.sessionID, try await accounts.isSignedIn(start.userID, sessionID) else {
       throw Problem.signedOut
     }
-    let payer = try await Payer(start.userID, session.strong, seller: seller)
+    let payer = try await Payer(start.userID, session.strong, seller: seller, world: world)
     let viewer = Viewer(plan: payer.entitlement.limits.tier, countries: [payer.country, start.country])
     for case let id? in [stream.videoID, shelf.series(of: stream.videoID)] {
       let rights = try await session.strong.read(LicenceTable.rights(of: id))

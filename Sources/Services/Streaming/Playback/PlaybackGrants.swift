@@ -19,6 +19,14 @@ struct PlaybackGrants {
     let preferences: Preferences?
   }
 
+  /// An episode's rows, while they are being read.
+  private struct EpisodeReads {
+    let id: String
+    let entry: Pending<Title?>
+    let rights: Pending<TitleRights>
+    let encode: Pending<EncodeRow?>
+  }
+
   /// The store may refuse episodes that were edited within the last seconds.
   private static let maxEpisodesTried = 4
 
@@ -30,7 +38,7 @@ struct PlaybackGrants {
   let seller: (any PlanSeller)?
   let world: World
 
-  /// Reads ahead what a film needs. Whatever turns out to belong to another ID is read afterwards.
+  /// Reads ahead what a film or the likely episode needs. What turns out to belong to another ID is read afterwards.
   /// - Throws: a `WatchRefusal`, or if the account has no plan.
   func grant(_ request: ManifestRequest, to client: PlaybackClient) async throws -> PlaybackGrant {
     let profile = client.profile
@@ -44,7 +52,9 @@ struct PlaybackGrants {
     var bookmark = beginReadingBookmark(of: likelyID)
     let isLikelyFilm = shelf[likelyID]?.card?.title.isSeries != true
     let likelyEncode = isLikelyFilm ? beginReadingEncode(of: request.videoID, shared) : nil
-    let payer = world.spawner.begin { try await Payer(profile.userID, session.strong, seller: seller) }
+    let namedID = likelyID == request.videoID ? request.episodeID : request.videoID
+    var likely = namedID.flatMap { shelf.series(of: $0) == likelyID ? beginReadingEpisode($0, shared) : nil }
+    let payer = world.spawner.begin { try await Payer(profile.userID, session.strong, seller: seller, world: world) }
     var rights = beginReadingRights(of: likelyID, shared)
     let preferred = world.spawner.begin { try await preferences.read(profile.id, inAccount: profile.userID) }
 
@@ -61,6 +71,10 @@ struct PlaybackGrants {
     _ = try WatchDecision(restrictions, hasVideo: !isFilm || encode != nil, for: nil, at: now).permit()
 
     let row = try await bookmark.result().get()
+    let progress = isFilm ? nil : try await positions.progress(in: title, of: profile.id, bookmark: row)
+    if likely == nil, let progress, let episode = likelyEpisode(of: title, request, progress) {
+      likely = beginReadingEpisode(episode.id, shared)
+    }
     let account = try await payer.result().get()
     restrictions.rights = try await rights.result().get()
     let plan = account.entitlement
@@ -68,47 +82,59 @@ struct PlaybackGrants {
     let terms = Terms(
       title: title, restrictions: restrictions, viewer: viewer, plan: plan,
       preferences: try? await preferred.result().get())
-    guard !isFilm else {
+    guard let progress else {
       let feature = Feature(title: title, resumeMilliseconds: try row?.bookmark.resumeMilliseconds ?? 0)
       return try grant(feature, .whole, encode, terms)
     }
     let named = try title.episode(named: request.videoID, request.episodeID)
-    let progress = try await positions.progress(in: title, of: profile.id, bookmark: row)
-    return try await grantEpisode(named, terms, progress, shared)
+    return try await grantEpisode(named, terms, progress, likely: likely, shared)
+  }
+
+  /// Judged without the viewer, whose plan is still being read.
+  private func likelyEpisode(of series: Title, _ request: ManifestRequest, _ progress: SeriesProgress) -> Title.Episode?
+  {
+    if let named = try? series.episode(named: request.videoID, request.episodeID) { return named }
+    let order = ViewingOrder(of: series, shelf) { refusal(ofEpisode: $0, Restrictions(series), to: nil, at: now) }
+    return order.start(with: progress) ?? series.firstEpisode
+  }
+
+  /// By the shelf.
+  private func refusal(ofEpisode id: String, _ series: Restrictions, to viewer: Viewer?, at time: Int64)
+    -> WatchRefusal?
+  {
+    let slot = shelf[id]
+    return WatchDecision(
+      series, .episode(slot?.restrictions ?? Restrictions()), hasVideo: slot?.isEncoded == true || !shelf.isWhole,
+      for: viewer, at: time
+    ).refusal
   }
 
   private var now: Int64 { world.clock.wallMilliseconds }
 
   /// - Parameter named: nil for the one that Play starts.
   private func grantEpisode(
-    _ named: Title.Episode?, _ terms: Terms, _ progress: SeriesProgress, _ session: AvailableSession
+    _ named: Title.Episode?, _ terms: Terms, _ progress: SeriesProgress, likely: EpisodeReads?,
+    _ session: AvailableSession
   ) async throws -> PlaybackGrant {
     let series = terms.title
     let began = now
     _ = try WatchDecision(terms.restrictions, for: terms.viewer, at: began).permit()
     var refused: [String: WatchRefusal] = [:]
     let order = ViewingOrder(of: series, shelf) { id in
-      let slot = shelf[id]
-      let decision = WatchDecision(
-        terms.restrictions, .episode(slot?.restrictions ?? Restrictions()),
-        hasVideo: slot?.isEncoded == true || !shelf.isWhole, for: terms.viewer, at: began)
-      return refused[id] ?? decision.refusal
+      refused[id] ?? self.refusal(ofEpisode: id, terms.restrictions, to: terms.viewer, at: began)
     }
     var candidate = named ?? order.start(with: progress) ?? series.firstEpisode
     var refusal = WatchRefusal.noVideo
     while let episode = candidate, refused.count < Self.maxEpisodesTried {
-      let rights = beginReadingRights(of: episode.id, session)
-      let encode = beginReadingEncode(of: episode.id, session)
-      let own = try await Restrictions(titles.entry(episode.id), rights: rights.result().get())
+      let reads = likely.flatMap { $0.id == episode.id ? $0 : nil } ?? beginReadingEpisode(episode.id, session)
+      let own = try await Restrictions(reads.entry.result().get(), rights: reads.rights.result().get())
       var feature = Feature(
         title: series, episode: episode, resumeMilliseconds: progress[episode.id].resumeMilliseconds)
       if shelf.isWhole {
         feature.next = order.resumption(afterFinishing: episode, regular: progress.latestRegular(in: series))?.episode
       }
-      do { return try await grant(feature, .episode(own), encode.result().get(), terms) } catch let why as WatchRefusal
-      {
-        refusal = why
-      }
+      let encode = try await reads.encode.result().get()
+      do { return try grant(feature, .episode(own), encode, terms) } catch let why as WatchRefusal { refusal = why }
       refused[episode.id] = refusal
       candidate = named == nil ? order.start(with: progress) : nil
     }
@@ -123,6 +149,12 @@ struct PlaybackGrants {
     return PlaybackGrant(
       feature: feature, permit: permit, viewer: terms.viewer, plan: terms.plan, encode: encode, dashPath: dash,
       hlsPath: hls, preferences: terms.preferences)
+  }
+
+  private func beginReadingEpisode(_ id: String, _ session: AvailableSession) -> EpisodeReads {
+    EpisodeReads(
+      id: id, entry: world.spawner.begin { try await titles.entry(id) }, rights: beginReadingRights(of: id, session),
+      encode: beginReadingEncode(of: id, session))
   }
 
   private func beginReadingRights(of videoID: String, _ session: AvailableSession) -> Pending<TitleRights> {

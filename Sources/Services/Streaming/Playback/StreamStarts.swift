@@ -1,5 +1,5 @@
-// A manifest request: decide, claim a stream slot, and record the outcome. A film takes six store round trips in
-// sequence: the profile, two for the decision, two for the slot, and the record.
+// A manifest request: decide, claim a stream slot, and record the outcome. All strong reads are made together, so a
+// start crosses datacenters three times: once for them, and twice for the slot's lightweight transaction.
 
 import AccountRecords
 import Base
@@ -65,12 +65,14 @@ struct StreamStarts {
       return stream
     }
     func beginAtQuorum() async throws -> Manifest {
+      let readAhead = streams.readAhead(account.userID)
       let grant = try await grants.grant(request, to: client)
       let lifetime = keepAlive == .media ? MediaSigner.Lifetime.metered(userID: account.userID) : .usual
       var manifest = try writer.manifest(of: grant, request, sessionID, for: client, lasting: lifetime)
       if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
       try await streams.begin(
-        stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams)
+        stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams,
+        readAhead: readAhead)
       if keepAlive == .media { record(grant, sessionID, for: client) }
       return manifest
     }

@@ -27,6 +27,7 @@ private final class FakeSeller: PlanSeller {
   func countriesOnSale() -> [String] { [] }
   func hasPublishedPrices() -> Bool { true }
   func subscription(of account: UUID) -> SubscriptionSummary? { summary }
+  func stampedPlan(of account: UUID) -> StampedPlan? { nil }
   func nextCharge(of account: UUID) -> NextCharge? {
     NextCharge(terms: PlanTerms(), amount: "EUR 3.99", day: "2027-04-01")
   }

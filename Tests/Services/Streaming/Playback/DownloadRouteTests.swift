@@ -44,7 +44,9 @@ private final class Shelf: DownloadSlots {
 
 @Suite struct DownloadRouteTests {
   private struct NoStreams: StreamSlots {
-    func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) { Issue.record("nothing plays") }
+    func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead?) {
+      Issue.record("nothing plays")
+    }
   }
 
   private let addresses = MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600)

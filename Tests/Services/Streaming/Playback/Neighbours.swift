@@ -19,10 +19,11 @@ struct NoDownloads: DownloadSlots {
 }
 
 struct FreeStreams: StreamSlots {
-  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) {}
+  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead?) {}
 }
 
 extension StreamSlots {
+  func readAhead(_ userID: UUID) -> AccountReadAhead? { nil }
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal { throw Problem.notFound() }
 }
 

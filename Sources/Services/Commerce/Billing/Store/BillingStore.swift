@@ -150,6 +150,15 @@ final class BillingStore {
     return try await strong.readCommitted(SimpleStatement(select, [.uuid(id)])).first?.body()
   }
 
+  /// With its `Tasks.planStamp`. Both rows are small, so one read has them of one version.
+  func stampedStanding(of id: UUID) async throws -> (standing: Standing, stamp: Int64)? {
+    let select = "SELECT body FROM \(Self.table) WHERE user_id = ? AND kind IN ('account', 'tasks') AND n = 0"
+    let rows = Array(try await strong.readCommitted(SimpleStatement(select, [.uuid(id)])))
+    guard rows.count == 2 else { return nil }
+    let tasks: Tasks = try rows[1].body()
+    return (try rows[0].body(), tasks.planStamp)
+  }
+
   /// In token order.
   func accounts(after last: UUID?, limit: Int) async throws -> [UUID] {
     let range = last == nil ? "" : "WHERE token(user_id) > token(?) "
