@@ -17,6 +17,7 @@ public final class DatacenterLoad {
   private let runner: WorkloadRunner
   private let client: WorkloadClient
   private let renewals: Int
+  private let lostDatacenter: Int
   /// A node that stays up.
   private let survivor: Int
   private let viewers: SimulatedViewers
@@ -30,6 +31,7 @@ public final class DatacenterLoad {
     runner = WorkloadRunner(world: world, options: options, seed: seed)
     client = WorkloadClient(number: 0, runner: runner)
     self.renewals = renewals
+    self.lostDatacenter = lostDatacenter
     survivor = options.nodes.firstIndex { $0.datacenter != lostDatacenter } ?? 0
     viewers = SimulatedViewers(client: client, count: max(options.nodes.count, renewals / 50))
   }
@@ -52,8 +54,8 @@ public final class DatacenterLoad {
   private func setUp() async -> Bool {
     guard await viewers.setUp() else { return false }
     let answer = await client.demand(.post, "/billing/prices", RenewalWave.prices, as: "olga", scopes: ["operations"])
-    // Until every node has read them.
-    await sleep(milliseconds: 5000)
+    // Until every node has read them, and the viewers' plans no longer count as just changed.
+    await sleep(milliseconds: 30_000)
     return answer?.isSuccess == true
   }
 
@@ -76,7 +78,7 @@ public final class DatacenterLoad {
     }
     await sleep(milliseconds: (second.startMilliseconds + second.endMilliseconds) / 2 - now)
     cutPower()
-    viewers.noteLoss()
+    viewers.noteLoss(of: lostDatacenter)
     let end = now + Int64(1000 * Self.secondsAfterLoss)
     note("during the loss: \(await second.watchNumbers(through: survivor).text(withRate: false))")
     await sleep(milliseconds: end - now)

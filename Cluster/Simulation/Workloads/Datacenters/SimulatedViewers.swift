@@ -8,6 +8,8 @@ import World
 
 final class SimulatedViewers {
   private static let video = "film-0"
+  private static let series = "series-0"
+  private static let episodes = ["episode-1", "episode-2"]
   private static let heartbeat = Duration.seconds(20)
   private static let lease = Duration.seconds(45)
   private static let manifestInterval = Duration.seconds(10)
@@ -17,16 +19,13 @@ final class SimulatedViewers {
   /// How many viewers play, and how many others keep starting playback.
   private let count: Int
   private var isStopped = false
-  private var hasLost = false
+  private var lostDatacenter: Int?
   /// By viewer, the node that it asks next.
   private var nodes: [Int: Int] = [:]
   /// By stream, when it was last renewed. A stream that has stopped is missing.
   private var renewedAt: [Int: Instant] = [:]
   private var longestGap = Duration.zero
-  /// How long viewers have waited for their manifests, with all tries, before the loss and after it.
-  private var waitsBefore: [Duration] = []
-  private var waitsAfter: [Duration] = []
-  private var failedManifests = 0
+  private var starts = StartTimes()
   private var runner: WorkloadRunner { client.runner }
   private var now: Instant { runner.world.clock.now }
 
@@ -36,25 +35,24 @@ final class SimulatedViewers {
   }
 
   var figures: [String] {
-    [
-      "\(renewedAt.count) of \(count) streams kept playing, renewed at most \(Self.milliseconds(longestGap)) ms apart",
-      "manifests with all up: \(Self.percentiles(waitsBefore))",
-      "manifests after the loss: \(Self.percentiles(waitsAfter))", "\(failedManifests) manifests failed",
-    ]
+    let gap = Self.milliseconds(longestGap)
+    return ["\(renewedAt.count) of \(count) streams kept playing, renewed at most \(gap) ms apart"] + starts.figures
   }
 
   private static func milliseconds(_ duration: Duration) -> Int64 { duration.wholeNanoseconds / 1_000_000 }
 
-  private static func percentiles(_ waits: [Duration]) -> String {
-    guard !waits.isEmpty else { return "none" }
-    let sorted = waits.sorted()
-    func percentile(_ percent: Int) -> Int64 { milliseconds(sorted[(sorted.count * percent + 99) / 100 - 1]) }
-    return "\(waits.count), p50 \(percentile(50)) ms, p90 \(percentile(90)) ms, p99 \(percentile(99)) ms"
-  }
-
   func setUp() async -> Bool {
     guard await client.makeServices(accounts: 2 * count) else { return false }
-    return await client.makeTitles([Self.video])
+    guard await client.makeTitles([Self.video] + Self.episodes) else { return false }
+    let episodes = Self.episodes.enumerated().map { number, id in
+      JSON.object([
+        "season_number": .integer(1), "episode_number": .integer(Int64(number + 1)),
+        "episode_id": .string(id), "title": "Part",
+      ])
+    }
+    let series = JSON.object(["title": "Series", "type": "series", "episodes": .array(episodes)])
+    let answer = await client.demand(.put, "/api/v1/catalog/\(Self.series)", series, as: "editor", scopes: ["content"])
+    return answer?.isSuccess == true
   }
 
   func start() {
@@ -64,14 +62,15 @@ final class SimulatedViewers {
     }
   }
 
-  func noteLoss() {
-    hasLost = true
+  func noteLoss(of datacenter: Int) {
+    lostDatacenter = datacenter
     if renewedAt.count < count { runner.fail("only \(renewedAt.count) of \(count) streams play before the loss") }
   }
 
   func stop() {
     isStopped = true
     for viewer in renewedAt.keys.sorted() { noteRenewal(of: viewer) }
+    starts.problems.forEach(runner.fail)
   }
 
   private func noteRenewal(of viewer: Int) {
@@ -119,14 +118,18 @@ final class SimulatedViewers {
 
   private func manifest(as viewer: Int) async -> ServiceAnswer? {
     let began = now
+    let isEpisode = viewer >= count && viewer.isMultiple(of: 2)
+    let firstNode = runner.options.nodes[nodes[viewer, default: viewer] % runner.options.nodes.count]
+    var tries = 0
     let answer = await retrying(as: viewer) {
-      await client.manifest(Self.video, Account(viewer), device: "web \(viewer)", isDemanded: false, node: $0)
+      tries += 1
+      return await client.manifest(
+        isEpisode ? Self.series : Self.video, Account(viewer), device: "web \(viewer)", isDemanded: false, node: $0)
     }
-    if hasLost { waitsAfter.append(now - began) } else { waitsBefore.append(now - began) }
-    guard let answer else {
-      failedManifests += 1
-      return nil
-    }
+    var kind: StartTimes.Kind = isEpisode ? .episode : .film
+    if let lostDatacenter { kind = firstNode.datacenter == lostDatacenter ? .atLostNode : .atSurvivor }
+    starts.add(now - began, kind, hasFailed: kind == .atLostNode ? answer == nil : tries > 1)
+    guard let answer else { return nil }
     if !answer.isSuccess { runner.fail("a manifest is refused: \(answer.json.text)") }
     return answer
   }
