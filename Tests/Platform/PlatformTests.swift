@@ -75,7 +75,7 @@ private final class WaveRunner: StatementRunner {
     try admin.ask(method, path, token: admin.token(subject: "root", scopes: ["operations"]), json: "")
   }
 
-  @Test func aFilmsManifestTakesSixRoundTripsInSequence() throws {
+  @Test func aFilmsManifestTakesFiveRoundTripsInSequence() throws {
     let user = Site.userID
     for text in [
       "users (user_id, subscription, country) VALUES (\(user), 'basic', 'GB')",
@@ -95,7 +95,7 @@ private final class WaveRunner: StatementRunner {
     host.apiDispatcher.serve(
       admitted, head, body: RequestBody(body), local: Endpoint("127.0.0.1", 8080), peer: Endpoint("10.0.0.9", 4000)
     ) { status = $0.head.status }
-    #expect(store.releaseAll(loop) == 6)
+    #expect(store.releaseAll(loop) == 5)
     #expect(status == 200)
   }
 
