@@ -37,6 +37,7 @@ public final class EngineRunner: StatementRunner {
       query.priority = context.priority
     }
     query.deadline = options.deadline
+    query.isSparse = options.isSparse
     do throws(QueryFailure) {
       if let deadline = options.deadline, engine.clock.now >= deadline {
         throw .request(.overloaded("the request's deadline has passed"))

@@ -98,6 +98,8 @@ public struct QueryOptions {
   public var priority = Workload.unspecified.priority
   /// Nil unless a CQL client sent the request.
   public var origin: RequestOrigin?
+  /// As in `SessionOptions`.
+  var isSparse = false
   /// Takes the notes where the request is traced; made by the engine.
   var trace: RequestTrace?
 }

@@ -21,6 +21,9 @@ public struct SessionOptions {
   public var deadline: Instant?
   /// Nil for a statement that is not shared with other nodes.
   public var sharing: Sharing?
+  /// For a write at `QUORUM` or `LOCAL_QUORUM` that is soon overwritten: remote replicas that the level does not need
+  /// may never get it. An external store ignores this.
+  public var isSparse = false
 
   public init(
     consistency: Consistency = .localQuorum, pageSize: Int? = nil, pagingState: [UInt8]? = nil,

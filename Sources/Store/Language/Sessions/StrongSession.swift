@@ -79,10 +79,13 @@ public final class StrongSession {
   }
 
   /// Writes without a condition. Every later `read` sees it.
+  /// - Parameter isSparse: as in `SessionOptions`.
   /// - Returns: false if too few replicas are up or can write.
-  public func writeAtQuorum(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {
+  public func writeAtQuorum(_ statement: SimpleStatement, isSparse: Bool = false) async throws(QueryFailure) -> Bool {
+    var options = SessionOptions(consistency: .quorum)
+    options.isSparse = isSparse
     do throws(QueryFailure) {
-      _ = try await session.execute(statement.text, statement.values, consistency: .quorum)
+      _ = try await session.execute(statement.text, statement.values, options: options)
       return true
     } catch {
       if case .request(.writeFailure) = error { return false }

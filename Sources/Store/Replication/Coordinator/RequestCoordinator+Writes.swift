@@ -12,7 +12,22 @@ extension RequestCoordinator {
     guard inFlight < configuration.maxInFlight else {
       return completion(.overloaded("\(inFlight) requests are in flight on this node; retry later"))
     }
-    begin(request, completion: completion)
+    guard request.isSparse, let replicas = sparseReplicas(for: request) else {
+      return begin(request, completion: completion)
+    }
+    let write = SparseWrite(
+      timers: timers, writeToAll: { [self] in begin(request, completion: $0) }, completion: completion)
+    begin(request, at: replicas, completion: write.ended)
+  }
+
+  private func sparseReplicas(for request: WriteRequest) -> [ReplicaState]? {
+    guard request.consistency == .quorum || request.consistency == .localQuorum, request.mutations.count == 1,
+      let map = topology.replicaMap(keyspace: request.keyspace), map.datacenters.count > 1, map.handover == nil
+    else { return nil }
+    let local = localDatacenter(map)
+    return SparseWrite.replicas(
+      among: parts(request.mutations, map)[0], for: map.requirement(request.consistency, local: local), local: local,
+      turn: nextRandom())
   }
 
   private func sample(_ mutations: [Mutation]) {
@@ -25,9 +40,11 @@ extension RequestCoordinator {
   }
 
   /// Begins a write whatever else is under way.
-  /// - Parameter settled: called once, when each replica has answered or has a hint.
+  /// - Parameters:
+  ///   - replicas: those that get its one mutation; nil for all.
+  ///   - settled: called once, when each replica has answered or has a hint.
   func begin(
-    _ request: WriteRequest, tries: Int = 0, settled: (() -> Void)? = nil,
+    _ request: WriteRequest, at replicas: [ReplicaState]? = nil, tries: Int = 0, settled: (() -> Void)? = nil,
     completion: @escaping (RequestFailure?) -> Void
   ) {
     guard let map = topology.replicaMap(keyspace: request.keyspace) else {
@@ -46,8 +63,8 @@ extension RequestCoordinator {
     let asked = map.writeRequirements(request.consistency, local: local)
     var directives = spareWrites.take()
     writes.start(
-      id, parts: parts(request.mutations, map), requirement: asked.now, next: asked.next, local: local,
-      consistency: request.consistency, kind: request.kind, now: clock.now, into: &directives)
+      id, parts: replicas.map { [$0] } ?? parts(request.mutations, map), requirement: asked.now, next: asked.next,
+      local: local, consistency: request.consistency, kind: request.kind, now: clock.now, into: &directives)
     perform(consume directives)
     arm(writes.nextDeadline)
   }

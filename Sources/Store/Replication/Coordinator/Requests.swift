@@ -12,6 +12,8 @@ public struct WriteRequest {
   public var consistency: Consistency
   public var kind: WriteKind
   public var trace: RequestTrace?
+  /// Whether it may be a `SparseWrite`.
+  public var isSparse = false
   /// When the mutations were made; nil: now.
   var date: WriteDate?
 
