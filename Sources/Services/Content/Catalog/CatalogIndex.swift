@@ -129,7 +129,7 @@ final class CatalogIndex {
     await store.changes.tell()
     let now = world.clock.wallMilliseconds
     stale.formUnion(scheduled.filter { $0.value <= now }.keys)
-    stale.formUnion(search.takeCharts())
+    search.followCharts()
     try await reread(Array(stale.sorted().prefix(Self.maxReread)))
     try await search.commit()
     caughtUpAt = world.clock.now

@@ -39,11 +39,16 @@ final class TitleSearch {
 
   /// - Parameter title: as the shelf has just been given it; nil where it is not to be found.
   func set(_ title: Title?, as id: String) {
-    let tenths = plays[id] ?? 0
-    let digest = title == nil ? nil : (shelf[id]?.card?.digest ?? 0) ^ tenths
+    let digest = title == nil ? nil : shelf[id]?.card?.digest ?? 0
     guard digests[id] != digest else { return }
     digests[id] = digest
-    pending.updateValue(title.map { SearchDocument($0, played: Double(tenths) / 10) }, forKey: id)
+    pending.updateValue(title.map { SearchDocument($0, popularity: popularity(of: $0)) }, forKey: id)
+  }
+
+  /// An editor's figure, raised by the title's plays.
+  private func popularity(of title: Title) -> Double {
+    let stated = Double(title.popularity) / 1000
+    return stated + (1 - stated) * Double(plays[title.id] ?? 0) / 10
   }
 
   /// Lets searches find what was set. What fails stays for the next time.
@@ -71,14 +76,18 @@ final class TitleSearch {
     index.finish(merge, with: try await world.workers.run { merge.run() })
   }
 
-  /// - Returns: the titles that are to be set again, since they are played more or less than they were.
-  func takeCharts() -> [String] {
-    guard known.chartsEpoch != shelf.chartsEpoch else { return [] }
+  /// Reranks the titles that are played more or less than they were. That needs no read and no reindexing.
+  func followCharts() {
+    guard known.chartsEpoch != shelf.chartsEpoch else { return }
     known.chartsEpoch = shelf.chartsEpoch
     let (before, top) = (plays, shelf.charts[Chart.world]?.top ?? [])
     plays = [:]
     for place in top { plays[place.videoID] = Int((10 * (place.plays / top[0].plays).squareRoot()).rounded()) }
-    return Set(before.keys).union(plays.keys).filter { before[$0] != plays[$0] }
+    for id in Set(before.keys).union(plays.keys) where before[id] != plays[id] {
+      guard let title = shelf[id]?.card?.title else { continue }
+      index.set(popularity: popularity(of: title), of: id)
+      pending[id]??.popularity = popularity(of: title)
+    }
   }
 
   /// What the viewer is shown, besides by the index's own maturity; nil: everything.
@@ -110,19 +119,17 @@ final class TitleSearch {
 }
 
 extension SearchDocument {
-  /// - Parameter played: 0 to 1.
-  fileprivate init(_ title: Title, played: Double) {
+  fileprivate init(_ title: Title, popularity: Double) {
     let mildest = title.ratings.reduce(Maturity(rating: title.rating)) { mildest, rating in
       min(mildest, Maturity(rating: rating.value, country: rating.key))
     }
-    let told = Double(title.popularity) / 1000
     self.init(
       id: title.id, title: title.title,
       // Its other names are found as people's are.
       people: title.people + title.translations.values.map(\.title).sorted(), synopsis: title.synopsis ?? "",
       genres: title.genres, languages: title.translations.keys.sorted(), year: Int(title.year ?? 0),
       kind: title.isSeries ? .series : .movie, maturity: UInt8(mildest.rawValue),
-      popularity: told + (1 - told) * played,
+      popularity: popularity,
       episodes: title.episodes.map { Episode(id: $0.id, title: $0.title) })
   }
 }

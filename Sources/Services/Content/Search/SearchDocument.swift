@@ -52,7 +52,7 @@ public struct SearchDocument: Equatable, Sendable {
 /// The numbers of a document that filters, facets and ranking look at.
 struct Facts: Equatable, Sendable {
   var year: UInt16
-  /// In 255ths.
+  /// In 255ths, when the document was indexed. `LiveSegment` has the current one.
   var popularity: UInt8
   var maturity: UInt8
   var kind: SearchDocument.Kind
@@ -64,10 +64,11 @@ struct Facts: Equatable, Sendable {
     self.kind = kind
   }
 
+  static func popularity(_ share: Double) -> UInt8 { share.isNaN ? 0 : UInt8((min(max(share, 0), 1) * 255).rounded()) }
+
   init(_ document: SearchDocument) {
-    let share = document.popularity.isNaN ? 0 : min(max(document.popularity, 0), 1)
     self.init(
-      year: UInt16(clamping: document.year), popularity: UInt8((share * 255).rounded()), maturity: document.maturity,
-      kind: document.kind)
+      year: UInt16(clamping: document.year), popularity: Self.popularity(document.popularity),
+      maturity: document.maturity, kind: document.kind)
   }
 }

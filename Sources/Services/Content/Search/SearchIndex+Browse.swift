@@ -15,7 +15,7 @@ extension SearchIndex {
       if query.countsFacets { facets.add(documents[...], of: live.segment) }
       for document in documents {
         let facts = live.segment.facts[Int(document)]
-        let score = Int32(facts.popularity) << 16 | Int32(facts.year)
+        let score = Int32(live.popularity[Int(document)]) << 16 | Int32(facts.year)
         if score < selection.least { continue }
         selection.offer(Found(score: score, segment: place, document: document, reach: .names))
       }

@@ -4,19 +4,17 @@
 //
 // How rare a word is counts crossed out documents, too, until their segment is merged.
 
-/// A segment and the documents of it that are gone.
+/// A segment, and what has become of its documents since it was built.
 struct LiveSegment: Sendable {
   let segment: SearchSegment
   var removed: BitSet
+  /// By document, in 255ths.
+  var popularity: [UInt8]
 
   init(_ segment: SearchSegment) {
     self.segment = segment
     removed = BitSet(count: segment.count)
-  }
-
-  init(_ segment: SearchSegment, removed: BitSet) {
-    self.segment = segment
-    self.removed = removed
+    popularity = segment.facts.map(\.popularity)
   }
 
   /// Documents that are still there.
@@ -24,6 +22,10 @@ struct LiveSegment: Sendable {
 
   mutating func remove(_ id: [UInt8]) {
     if let document = segment.ids.index(of: id) { removed.insert(document) }
+  }
+
+  mutating func set(popularity value: UInt8, of id: [UInt8]) {
+    if let document = segment.ids.index(of: id) { popularity[document] = value }
   }
 }
 
@@ -40,7 +42,9 @@ public final class SearchIndex {
   /// How many documents there are.
   public var count: Int { segments.reduce(0) { $0 + $1.count } }
   /// What it takes in memory.
-  public var byteCount: Int { segments.reduce(0) { $0 + $1.segment.byteCount + $1.removed.words.count * 8 } }
+  public var byteCount: Int {
+    segments.reduce(0) { $0 + $1.segment.byteCount + $1.removed.words.count * 8 + $1.popularity.count }
+  }
 
   /// Adds documents, or replaces those of the same ids. Many are better built elsewhere, as a `SearchSegment`.
   public func add(_ documents: [SearchDocument]) {
@@ -53,6 +57,12 @@ public final class SearchIndex {
     for document in 0..<segment.count { remove(Array(segment.ids[document])) }
     segments.append(LiveSegment(segment))
     mergeSmall()
+  }
+
+  /// - Parameter share: as `SearchDocument.popularity`.
+  public func set(popularity share: Double, of id: String) {
+    let key = Array(id.utf8)
+    for index in segments.indices { segments[index].set(popularity: Facts.popularity(share), of: key) }
   }
 
   public func remove(_ ids: [String]) {
@@ -114,6 +124,9 @@ extension SearchIndex {
     for source in merge.sources {
       guard let index = segments.firstIndex(where: { $0.segment === source.segment }) else { continue }
       let live = segments.remove(at: index)
+      for (document, value) in live.popularity.enumerated() where value != live.segment.facts[document].popularity {
+        if !live.removed.contains(document) { merged.set(popularity: value, of: Array(live.segment.ids[document])) }
+      }
       guard live.removed != source.removed else { continue }
       for document in 0..<live.segment.count where live.removed.contains(document) {
         if !source.removed.contains(document) { merged.remove(Array(live.segment.ids[document])) }

@@ -130,7 +130,7 @@ struct SearchRun {
     for match in search.find(using: &matches, among: filter.admits) {
       let score = Ranking.episodeScore(
         nameBytes: segment.episodes.keys.length(match.episode),
-        popularity: segment.facts[Int(match.document)].popularity)
+        popularity: segments[place].popularity[Int(match.document)])
       episodeHits.append(
         Found(score: score, segment: place, document: match.document, reach: .episodes, episode: match.episode))
     }
@@ -171,7 +171,7 @@ struct SearchRun {
   }
 
   private func select(in place: Int, reach: Reach, most: Int, before: Set<Int>, into selection: inout Selection) {
-    let (documents, scores, facts) = (matches.documents, matches.scores, segments[place].segment.facts)
+    let (documents, scores, shares) = (matches.documents, matches.scores, segments[place].popularity)
     let bonuses = reach == .names || reach == .similar ? titleStarts[place].bonuses : []
     let popularity = Int32(most) * Int32(Ranking.popularity)
     let wordsOfStart = Int32(most) * Int32(Ranking.wordsOfTitleStart)
@@ -183,7 +183,7 @@ struct SearchRun {
       let bonus = bonuses.isEmpty ? 0 : bonuses[document]
       let isStart = bonus > 0 && bonus <= Ranking.titleStart
       var score = (isStart ? wordsOfStart : scores[index]) + Int32(bonus) * Int32(most)
-      score += (Int32(facts[document].popularity) * popularity) >> 8
+      score += (Int32(shares[document]) * popularity) >> 8
       guard score > least || score == least && document < lastTie else { continue }
       guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(place << 16 | document)
       else { continue }

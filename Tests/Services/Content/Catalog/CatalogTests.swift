@@ -196,7 +196,9 @@ import World
     #expect(try bed.get("/titles", "&q=film&cursor=\(cursor)").problem == "cursor")
     #expect(try bed.found("&person=actor%201") == ["f1", "f101", "f51"])
     bed.service.shelf.charts[Chart.world] = Chart(top: [Chart.Place(videoID: "f77", plays: 3)], trending: [])
+    bed.bed.replica.reads = []
     try bed.update()
+    #expect(!bed.bed.replica.reads.contains { bed.bed.replica.table($0.command.table)?.name == "videos" })
     #expect(try bed.found().first == "f77" && bed.found("&q=film").first == "f77")
   }
 

@@ -143,6 +143,20 @@ private func words(_ document: SearchDocument) -> Set<String> {
     #expect(index.count == 1_599)
   }
 
+  @Test func aNewPopularityRanksAtOnceAndOutlastsAMerge() throws {
+    let index = SearchIndex()
+    for group in 0..<4 { index.add((0..<400).map { SearchDocument(id: "\(group * 400 + $0)", title: "Ship") }) }
+    func firstThree(_ text: String) -> [String] { index.search(SearchQuery(text)).hits.prefix(3).map(\.id) }
+    index.set(popularity: 0.6, of: "500")
+    index.set(popularity: 1, of: "8")
+    let merge = try #require(index.beginMerge())
+    index.set(popularity: 0.9, of: "1300")
+    index.add([SearchDocument(id: "8", title: "Ship", popularity: 0.3)])
+    #expect(firstThree("ship") == ["1300", "500", "8"])
+    index.finish(merge, with: merge.run())
+    #expect(firstThree("ship") == ["1300", "500", "8"] && firstThree("") == ["1300", "500", "8"])
+  }
+
   @Test func manyCommonWordsEndInBoundedWork() {
     let index = SearchIndex()
     let text = vocabulary.joined(separator: " ")
