@@ -104,8 +104,13 @@ def measure_simulated(directory: Path, panels: dict[str, Panel]) -> list[Bar]:
         }
         if name != "premiere":
             panels[f"Simulated premiere, {name}: operations/s"] = panel
-        for what, series in panel.items():
-            bars.append(Bar(f"{name}, {what}'s operations, 150 over 12 nodes", series[150] / series[12], 2))
+        partition = panel["busiest partition"]
+        bars.append(
+            Bar(f"{name}, busiest partition's operations, 150 over 12 nodes", partition[150] / partition[12], 2)
+        )
+        for figure in ("operations", "rows"):
+            growth = runs[150][name].busiest_node[figure] / runs[12][name].busiest_node[figure]
+            bars.append(Bar(f"{name}, busiest node's {figure}, 150 over 12 nodes", growth, 1.5))
     scans = {nodes: run["restarting"].range_reads_per_node for nodes, run in runs.items()}
     bars.append(Bar("restarting, a node's range reads, 150 over 12 nodes", scans[150] / scans[12], 2))
     return bars + check_model("simulated", runs, directory)

@@ -19,7 +19,11 @@ struct PlaySample {
   /// The smallest digest that has found no room.
   private(set) var threshold = Int64.max
 
-  init(size: Int) { room = size }
+  /// - Parameter plays: in the order of their digests.
+  init(_ plays: [PlayBundle.Entry] = [], size: Int) {
+    room = size
+    for play in plays { add(play.videoID, digest: play.digest) }
+  }
 
   /// Takes the plays in the order of their digests, which are even over 0 to `Int64.max`.
   mutating func add(_ videoID: String, digest: Int64) {

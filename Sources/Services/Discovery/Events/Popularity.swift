@@ -22,6 +22,7 @@ final class Popularity {
   private let plan: ShardPlan
   private let relay: PlayRelay
   private let recounts: Recounts
+  private let samples: OpenSamples
   private let session: AvailableSession
   private let shelf: Shelf
   private let secrets: SecretRing
@@ -37,6 +38,7 @@ final class Popularity {
     self.world = world
     self.plan = plan
     relay = PlayRelay(plan: plan, session: session, world: world)
+    samples = OpenSamples(clock: world.clock)
     recounts = Recounts("plays", session: session, world: world, upheavals: upheavals)
   }
 
@@ -73,8 +75,9 @@ final class Popularity {
       // Without new plays too: an earlier try may have stored them, and failed before it had made the chart.
       try await session.insert(
         plays.map { row($0, in: part) }, with: Self.insertPlay, timestampMicroseconds: session.nextTimestamp())
-      try await round.throttle(afterRows: 4 * plays.count + (try await recount(part)))
+      try await round.throttle(afterRows: 4 * plays.count + (try await count(adding: plays, to: part)))
     }
+    await round.each(samples.partsToVerify()) { try await round.throttle(afterRows: try await recount($0)) }
   }
 
   /// Those of the plays that may be in the sample, each once.
@@ -85,32 +88,62 @@ final class Popularity {
     return Array(distinct.sorted { $0.digest < $1.digest }.prefix(sampleSize + 1))
   }
 
-  private func recount(_ part: Recounts.Part) async throws -> Int {
-    let (timestamp, key) = (session.nextTimestamp(), [.text(part.name), part.hour.value])
-    let (sample, work) = try await sample(of: part)
-    guard !RequestContext.hasLackedQuorum else { return work }
-    thresholds[part] = sample.threshold
-    let plays = try await world.workers.run { [sample] in sample.plays }
-    let counts = SimpleStatement(
-      "INSERT INTO marquee.play_counts (region, hour, sampled, plays) VALUES (?, ?, ?, ?)",
-      key + [.double(sample.sampled), .map(plays)])
-    _ = try await session.execute([counts], timestampMicroseconds: timestamp)
-    return work + (try await makeChart(after: part, threshold: sample.threshold))
+  /// - Parameter plays: have been stored.
+  /// - Returns: its work, in rows.
+  private func count(adding plays: [PlayBundle.Entry], to part: Recounts.Part) async throws -> Int {
+    guard let copy = samples.copy(of: part), try await timeOfCounts(of: part) == copy.countedAt else {
+      return try await recount(part)
+    }
+    sometimes("plays counted without reading the sample")
+    let timestamp = session.nextTimestamp()
+    let all = try await samples.add(plays, to: copy, sampleSize: sampleSize, workers: world.workers)
+    guard !RequestContext.hasLackedQuorum else { return 0 }
+    copy.countedAt = timestamp
+    return try await publish(all, of: part, timestamp: timestamp)
   }
 
-  /// - Returns: also the number of rows that were read.
-  private func sample(of part: Recounts.Part) async throws -> (PlaySample, rows: Int) {
-    var sample = PlaySample(size: sampleSize)
-    var count = 0
+  private func timeOfCounts(of part: Recounts.Part) async throws -> Int64? {
+    let select = "SELECT WRITETIME(sampled) AS at FROM marquee.play_counts WHERE region = ? AND hour = ?"
+    return try await session.execute(select, [.text(part.name), part.hour.value]).first?.optional("at")
+  }
+
+  private func recount(_ part: Recounts.Part) async throws -> Int {
+    let timestamp = session.nextTimestamp()
+    let plays = try await storedPlays(of: part)
+    guard !RequestContext.hasLackedQuorum else { return plays.count }
+    let work = try await publish(plays, of: part, timestamp: timestamp)
+    if !RequestContext.hasLackedQuorum { samples.keep(plays, of: part, countedAt: timestamp) }
+    return plays.count + work
+  }
+
+  /// Stores a sample's counts and the chart.
+  /// - Returns: its work, in rows.
+  private func publish(_ plays: [PlayBundle.Entry], of part: Recounts.Part, timestamp: Int64) async throws -> Int {
+    let (sample, counts) = try await world.workers.run { [sampleSize] in
+      let sample = PlaySample(plays, size: sampleSize)
+      return (sample, sample.plays)
+    }
+    thresholds[part] = sample.threshold
+    let insert = SimpleStatement(
+      "INSERT INTO marquee.play_counts (region, hour, sampled, plays) VALUES (?, ?, ?, ?)",
+      [.text(part.name), part.hour.value, .double(sample.sampled), .map(counts)])
+    _ = try await session.execute([insert], timestampMicroseconds: timestamp)
+    return try await makeChart(after: part, threshold: sample.threshold)
+  }
+
+  /// The sample and the next play beyond it, in the order of their digests.
+  private func storedPlays(of part: Recounts.Part) async throws -> [PlayBundle.Entry] {
+    var plays: [PlayBundle.Entry] = []
     try await session.scan(
       "SELECT digest, video_id FROM marquee.plays WHERE region = ? AND hour = ? LIMIT ?",
       [.text(part.name), part.hour.value, .int(sampleSize + 1)], pageRows: 500, spawner: world.spawner
     ) { rows in
-      for row in rows { sample.add(try row.optional("video_id") ?? "", digest: try row.required("digest")) }
-      count += rows.count
+      for row in rows {
+        plays.append(PlayBundle.Entry(digest: try row.required("digest"), videoID: try row.optional("video_id") ?? ""))
+      }
       return true
     }
-    return (sample, count)
+    return plays
   }
 
   /// From the samples, since the stored counts lack the rarely played titles.
@@ -119,7 +152,8 @@ final class Popularity {
     for row in try await session.execute("SELECT region FROM marquee.chart_versions WHERE scope = 'all'") {
       let region: String = try row.required("region")
       for hour in hours {
-        let (sample, _) = try await sample(of: Recounts.Part(hour: Hour(number: hour), name: region))
+        let stored = try await storedPlays(of: Recounts.Part(hour: Hour(number: hour), name: region))
+        let sample = PlaySample(stored, size: sampleSize)
         plays[region, default: [:]].merge(sample.allPlays, uniquingKeysWith: +)
       }
     }

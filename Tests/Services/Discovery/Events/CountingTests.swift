@@ -159,6 +159,34 @@ import World
     return busiest
   }
 
+  @Test func aSampleIsNotReadAgainForEachPlayAndEndsExact() throws {
+    let bed = try CountingBed(nodes: 3)
+    func plays() -> Double? { bed.company.shelf.charts["GB"]?.top.first?.plays }
+    func play(_ account: Int) throws -> Int {
+      try bed.play("a", by: account)
+      bed.pass(seconds: 8)
+      return bed.takeOperations().reads.count { $0.key.table == "plays" }
+    }
+    let hour = bed.now / 3_600_000 * 3_600_000
+    func storeElsewhere(digest: Int) throws {
+      try bed.company.cql(
+        "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES ('GB', \(hour), \(digest), 'a')")
+    }
+    #expect(try [1, 2, 2, 3].map(play) == [1, 0, 0, 0] && plays() == 3)
+    // Another node has added a play, and stored its counts.
+    try storeElsewhere(digest: 1)
+    try bed.company.cql("UPDATE marquee.play_counts SET sampled = 1 WHERE region = 'GB' AND hour = \(hour)")
+    #expect(try play(4) == 1 && plays() == 5)
+    // The same, but this node's counts have overwritten the other's.
+    try storeElsewhere(digest: 2)
+    #expect(try play(5) == 0 && plays() == 6)
+    bed.pass(seconds: 300, step: 10)
+    #expect(plays() == 7)
+    _ = bed.takeOperations()
+    bed.pass(seconds: 600, step: 10)
+    #expect(bed.takeOperations().reads.allSatisfy { $0.key.table != "plays" })
+  }
+
   @Test func aPremiereSpreadsOverThePartitions() throws {
     let small = try premiere(nodes: 12)
     let large = try premiere(nodes: 60)
