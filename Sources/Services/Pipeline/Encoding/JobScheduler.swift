@@ -1,5 +1,6 @@
 // Gives the tasks of open jobs to workers. One node does it: the first live replica of the first shard of open jobs.
-// Each round reads a page of every shard, and writes what `AssignCore` decides.
+// Each round reads a page of every shard and a page of the workers, and writes what `AssignCore` decides. While those
+// workers are all busy, jobs that have nothing running are read only now and then.
 
 import Base
 import Media
@@ -10,6 +11,8 @@ import World
 final class JobScheduler {
   /// Rounds between two in which all replicas are asked for open jobs.
   private static let exactRounds = 60
+  /// Rounds between two in which all jobs of the pages are read.
+  private static let fullRounds = 10
 
   /// How many jobs the last round looked at, by state.
   private(set) var openJobs: [TaskState: Int] = [:]
@@ -17,6 +20,9 @@ final class JobScheduler {
   private let uploads: UploadSweeper
   /// By shard, the job after which the next round continues; without one it starts with the oldest.
   private var marks: [Int: UUID] = [:]
+  /// The jobs of the last round that had no task under way, and their states.
+  private var waiting: [UUID: TaskState] = [:]
+  private let workers = WorkerPages()
   private var rounds = 0
   private var store: JobStore { context.store }
 
@@ -28,24 +34,39 @@ final class JobScheduler {
   func round() async throws(QueryFailure) {
     // One node for all shards: priorities hold among what one node sees.
     let isMine = context.directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: 0))
-    var jobs: [JobRecord] = []
+    var ids: [UUID] = []
     var next: [Int: UUID] = [:]
     for shard in 0...JobStore.urgentShard where isMine {
       let page = try await openJobs(shard)
       if page.count == JobStore.pageJobs { next[shard] = page.last }
-      for id in page where !jobs.contains(where: { $0.id == id }) {
-        if let job = try await store.job(id) { jobs.append(job) }
-      }
+      ids += page.filter { !ids.contains($0) }
     }
-    marks = next
     rounds += 1
-    openJobs = Dictionary(grouping: jobs.filter { !$0.isOver }, by: \.state).mapValues(\.count)
-    guard !jobs.isEmpty else { return }
     var core = AssignCore(
-      workers: try await store.workers(), nodes: context.directory.members(), nowMilliseconds: store.nowMilliseconds)
+      workers: ids.isEmpty ? [] : try await workers.next(from: store), nodes: context.directory.members(),
+      nowMilliseconds: store.nowMilliseconds)
+    let jobs = try await read(ids, skippingWaiting: !core.hasRoom && !rounds.isMultiple(of: Self.fullRounds))
+    marks = next
     for directive in core.look(at: jobs, draw: { context.world.entropy.uuid() }) { try await carryOut(directive) }
     // The oldest come first again as soon as all workers are busy.
     if !core.hasRoom { marks = [:] }
+  }
+
+  private func read(_ ids: [UUID], skippingWaiting: Bool) async throws(QueryFailure) -> [JobRecord] {
+    var skipped: [UUID: TaskState] = [:]
+    var jobs: [JobRecord] = []
+    for id in ids {
+      if skippingWaiting, let state = waiting[id] {
+        skipped[id] = state
+      } else if let job = try await store.job(id) {
+        jobs.append(job)
+      }
+    }
+    let open = jobs.filter { !$0.isOver }
+    openJobs = Dictionary(grouping: open.map(\.state) + skipped.values) { $0 }.mapValues(\.count)
+    waiting = skipped
+    for job in open where !job.tasks.contains(where: \.state.isTaken) { waiting[job.id] = job.state }
+    return jobs
   }
 
   /// The next page of a shard. Now and then all replicas are asked, if they are there: what one alone was told becomes

@@ -44,7 +44,7 @@ final class JobStore {
   private static let pageTitles = 100
   /// Notes of a worker that are read; it works them off in their order.
   private static let maxAssignments = 64
-  private static let pool = "default"
+  static let pool = "default"
 
   private let session: AvailableSession
   private let exactSession: Session
@@ -417,9 +417,11 @@ final class JobStore {
       "DELETE FROM marquee.encode_workers WHERE pool = ? AND worker = ?", [.text(Self.pool), .text(worker)])
   }
 
-  func workers() async throws(QueryFailure) -> [WorkerRecord] {
+  /// In the order of their IDs.
+  func workers(after id: String = "", limit: Int = Int(Int32.max)) async throws(QueryFailure) -> [WorkerRecord] {
     let rows = try await session.execute(
-      "SELECT worker, slots, running FROM marquee.encode_workers WHERE pool = ?", [.text(Self.pool)])
+      "SELECT worker, slots, running FROM marquee.encode_workers WHERE pool = ? AND worker > ? LIMIT ?",
+      [.text(Self.pool), .text(id), .int(limit)])
     return try rows.map { row throws(QueryFailure) in
       WorkerRecord(
         id: try row.required("worker"), slots: try row.required("slots"), running: try row.required("running"))
