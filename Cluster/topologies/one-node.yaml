@@ -263,7 +263,8 @@ limits:
   upload_mib: 2097152
   # The total size of one uploader's source files that are waiting on this node.
   uploads_mib: 2097152
-  # How many seconds pass before a player asks again which of its edge caches to use.
+  # How many seconds pass before a player asks again which of its edge caches to use. It is tripled, up
+  # to 300, while they are all healthy and below 70% load.
   steering_ttl_s: 10
 
 # How long a coordinator waits for replicas, in milliseconds.

@@ -28,8 +28,9 @@ extension FleetService {
           + " lists, drops those that are down or draining, and ends with the origin.",
         answers: [(200, "The steering manifest, as JSON.")], result: .binary
       ) { request in
-        let edges = self.edges(listedIn: request.head.target.parameter(Pathway.parameter) ?? "")
-        let seconds = self.host.settings[FleetSettings.self].steeringSeconds
+        let list = request.head.target.parameter(Pathway.parameter) ?? ""
+        let edges = self.edges(listedIn: list)
+        let seconds = self.steeringSeconds(forEdgesListedIn: list)
         return WebResponse(json: Pathway.steering(priority: edges.map(\.id) + [Pathway.originID], seconds: seconds))
       },
       Route(

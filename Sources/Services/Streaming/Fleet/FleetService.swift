@@ -199,12 +199,20 @@ extension FleetService: EdgeDirectory {
     return pathways(names)
   }
 
-  public func edges(listedIn list: String) -> [Pathway] {
+  public func edges(listedIn list: String) -> [Pathway] { pathways(steering.reorder(Self.names(in: list))) }
+
+  /// For how long a player may keep the order of these edges.
+  func steeringSeconds(forEdgesListedIn list: String) -> Int {
+    let settings = host.settings[FleetSettings.self]
+    return steering.isSteady(Self.names(in: list)) ? settings.steadySteeringSeconds : settings.steeringSeconds
+  }
+
+  private static func names(in list: String) -> [String] {
     var names: [String] = []
     for name in list.split(separator: ",").prefix(Steering.maxPathways).map(String.init) where !names.contains(name) {
       names.append(name)
     }
-    return pathways(steering.reorder(names))
+    return names
   }
 
   public func checksStreams(_ edge: Pathway) -> Bool {

@@ -50,6 +50,8 @@ public struct Steering {
   public static let maxCandidates = 64
   /// From this load on, an edge comes last.
   public static let overload = 0.9
+  /// Below this load, an edge is unlikely to be overloaded soon.
+  private static let steadyLoad = 0.7
 
   /// By the `Rendezvous.key` of their names.
   private var edges: [UInt64: Edge] = [:]
@@ -121,9 +123,17 @@ public struct Steering {
 
   /// A playback's edges as they are now: without those that do not serve, and with the overloaded ones last.
   public func reorder(_ names: [String]) -> [String] {
-    let serving = names.compactMap { name in edges[Rendezvous.key(name)].flatMap { $0.name == name ? $0 : nil } }
-      .filter(\.isServing)
+    let serving = names.compactMap(servingEdge)
     return (serving.filter { !$0.isOverloaded } + serving.filter(\.isOverloaded)).map(\.name)
+  }
+
+  /// Whether all of a playback's edges serve, and have capacity to spare.
+  public func isSteady(_ names: [String]) -> Bool {
+    names.allSatisfy { (servingEdge(named: $0)?.load ?? 1) < Self.steadyLoad }
+  }
+
+  private func servingEdge(named name: String) -> Edge? {
+    edges[Rendezvous.key(name)].flatMap { $0.name == name && $0.isServing ? $0 : nil }
   }
 
   /// The edges that `choose` may ever give this client, the nearest first.

@@ -144,6 +144,15 @@ import Testing
     #expect(["a2", "a3", "a4"].allSatisfy { name in next.count { $0 == name } > its.count / 6 })
   }
 
+  @Test func aPlaybackIsSteadyOnlyWhileAllItsEdgesHaveCapacityToSpare() {
+    var edges = ["a1", "a2", "a3"].map { Self.edge($0, holds: true) }
+    edges[1].load = 0.75
+    edges[2].isServing = false
+    let steering = Steering(edges)
+    #expect(steering.isSteady(["a1"]))
+    #expect(["a2", "a3", "gone"].allSatisfy { !steering.isSteady(["a1", $0]) })
+  }
+
   @Test func loadShiftsViewers() {
     var edges = ["a1", "a2"].map { Self.edge($0, holds: true) }
     edges[0].load = 0.75
