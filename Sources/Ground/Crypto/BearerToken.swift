@@ -99,8 +99,9 @@ public struct BearerTokens: Sendable {
 
   /// The claims of a token that is signed under this secret, for one of `audiences`, and valid at `nowSeconds`
   /// (seconds since the Unix epoch).
+  /// - Parameter graceSeconds: for how long it may have expired.
   public func verify(
-    _ token: String, audiences: [String] = [Self.apiAudience], nowSeconds: Int64
+    _ token: String, audiences: [String] = [Self.apiAudience], nowSeconds: Int64, graceSeconds: Int64 = 0
   ) throws(BearerFailure) -> BearerClaims {
     let text = [UInt8](token.utf8)
     guard text.count <= Self.maxTokenBytes else { throw .malformed }
@@ -116,7 +117,7 @@ public struct BearerTokens: Sendable {
 
     let claims = try Self.claims(payload)
     guard audiences.contains(claims.audience) else { throw .wrongAudience }
-    guard nowSeconds < claims.expiresAt else { throw .expired }
+    guard nowSeconds - graceSeconds < claims.expiresAt else { throw .expired }
     let latest = nowSeconds.addingReportingOverflow(Self.clockSkewSeconds).partialValue
     guard claims.issuedAt <= latest, claims.notBefore ?? .min <= latest else { throw .notYetValid }
     return claims

@@ -3,6 +3,8 @@
 // A node gives a stream's slot away only if it reads, after the lease has ended, that it was not extended. So an
 // extension is safe if a quorum had it before the lease ended. The player brings a signed token that says when that is.
 //
+// The write is sparse: in other datacenters it reaches only as many replicas as the quorum needs.
+//
 // The same row tells media servers when the stream was last renewed, so it is written only after every other check.
 
 import AccountRecords
@@ -38,6 +40,8 @@ public final class StreamLeases {
     "\(stream.heldUntilMilliseconds).\(signature(stream.id, stream.heldUntilMilliseconds, secrets.first))"
   }
 
+  func isCurrent(_ token: String, for id: UUID) -> Bool { clock.wallMilliseconds < (end(of: id, token: token) ?? 0) }
+
   /// - Parameters:
   ///   - token: of the last renewal.
   ///   - keptSeconds: how long the row is of use.
@@ -51,7 +55,7 @@ public final class StreamLeases {
   func extend(_ id: UUID, endingAt end: Int64, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     guard isReliable(), clock.wallMilliseconds < end else { return false }
     let statement = Self.statement(id, until: until, keptSeconds: keptSeconds)
-    return try await session.writeAtQuorum(statement) && clock.wallMilliseconds < end
+    return try await session.writeAtQuorum(statement, isSparse: true) && clock.wallMilliseconds < end
   }
 
   /// Copies a lease that a lightweight transaction has renewed, for media servers to read.

@@ -22,6 +22,8 @@ public protocol StreamSlots {
   func readAhead(_ userID: UUID) -> AccountReadAhead?
   func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead?) async throws
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
+  /// Whether a node gave out this lease for the stream, and it has not ended.
+  func isCurrent(lease: String, of id: UUID) -> Bool
 }
 
 /// A stream that its account and plan allow.
@@ -167,6 +169,8 @@ public final class Streams: StreamSlots {
       try await renewProvisionally(id, of: account)
     }
   }
+
+  public func isCurrent(lease: String, of id: UUID) -> Bool { leases.isCurrent(lease, for: id) }
 
   /// The lease that it returns is not extended, so the first renewal after the outage checks the account again.
   private func renewProvisionally(_ id: UUID, of account: Account) async throws -> StreamRenewal? {

@@ -39,6 +39,8 @@ public struct Bearer: Equatable, Sendable {
   let issuedAt: Int64
   /// It was issued without a quorum, for browsing and for streams that are running.
   let isLimited: Bool
+  /// Only on a route that is `takingExpiredTokens`.
+  public fileprivate(set) var isExpired = false
 
   fileprivate var staffName: String { String(subject.trimmingPrefix(Self.staffPrefix)) }
 
@@ -89,15 +91,23 @@ public final class Authorization {
 
   /// Whom the request's token is for: on routes for users one of them; nil where nobody need say who asks, and for
   /// nodes.
+  /// - Parameter graceSeconds: for how long an expired token of a session is let through, marked as such.
   /// - Throws: 401 without a good token, 403 where it does not permit this.
-  public func authorize(_ access: RouteAccess, _ head: RequestHead, nowSeconds: Int64) throws(Problem) -> Bearer? {
+  public func authorize(
+    _ access: RouteAccess, _ head: RequestHead, nowSeconds: Int64, graceSeconds: Int64 = 0
+  ) throws(Problem) -> Bearer? {
     if access == .open { return nil }
     // A node's token names what it is for, and permits nothing else.
     let isForUsers = access == .user || access == .profile || access == .account
     let request = isForUsers ? nil : BearerTokens.audience(of: head.method.rawValue, head.target.path)
-    let claims = try claims(head, request: request, nowSeconds: nowSeconds)
+    let claims = try claims(head, request: request, nowSeconds: nowSeconds, graceSeconds: graceSeconds)
+    var bearer = Bearer(claims)
+    if nowSeconds >= claims.expiresAt {
+      // A profile's PIN and a token from an outage are checked again only by a refresh.
+      guard bearer.account?.sessionID != nil, claims.lockID == nil, !bearer.isLimited else { throw Self.expired }
+      bearer.isExpired = true
+    }
     if claims.audience == request { return nil }
-    let bearer = Bearer(claims)
     switch access {
     case .open: return nil
     case .node: throw Problem(403, "node", "Only cluster nodes may use this route")
@@ -162,7 +172,9 @@ public final class Authorization {
   }
 
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.
-  private func claims(_ head: RequestHead, request: String?, nowSeconds: Int64) throws(Problem) -> BearerClaims {
+  private func claims(
+    _ head: RequestHead, request: String?, nowSeconds: Int64, graceSeconds: Int64
+  ) throws(Problem) -> BearerClaims {
     guard let bearerTokens else {
       throw Self.unauthorized("This node cannot verify tokens: token_secret_file is not set.", error: nil)
     }
@@ -173,23 +185,25 @@ public final class Authorization {
       knownSecrets = bearerTokens.secrets.all
       knownTokens.removeAll()
     }
-    if let claims = knownTokens.get(field), nowSeconds < claims.expiresAt { return claims }
+    if let claims = knownTokens.get(field), nowSeconds - graceSeconds < claims.expiresAt { return claims }
     let parts = field.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].lowercased() == "bearer" else {
       throw Self.unauthorized("A bearer token is required.", error: "invalid_request")
     }
     do {
       let audiences = [BearerTokens.apiAudience] + (request.map { [$0] } ?? [])
-      let claims = try bearerTokens.verify(String(parts[1]), audiences: audiences, nowSeconds: nowSeconds)
+      let claims = try bearerTokens.verify(
+        String(parts[1]), audiences: audiences, nowSeconds: nowSeconds, graceSeconds: graceSeconds)
       if claims.audience == BearerTokens.apiAudience, field.utf8.count <= Self.maxKnownTokenBytes {
         knownTokens.set(field, claims)
       }
       return claims
     } catch {
-      let detail = error == .expired ? "The token has expired." : "The token is not valid."
-      throw Self.unauthorized(detail, error: "invalid_token")
+      throw error == .expired ? Self.expired : Self.unauthorized("The token is not valid.", error: "invalid_token")
     }
   }
+
+  static var expired: Problem { unauthorized("The token has expired.", error: "invalid_token") }
 
   private static func unauthorized(_ detail: String, error: String?) -> Problem {
     var problem = Problem(401, "token", "Not signed in", detail)

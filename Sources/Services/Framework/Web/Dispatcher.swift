@@ -28,8 +28,8 @@ public enum WebDecision {
 }
 
 /// Counters for metrics. `byRoute` is keyed by operation and status: never by URL.
-public struct WebCounters {
-  public struct Key: Hashable {
+public struct WebCounters: Sendable {
+  public struct Key: Hashable, Sendable {
     public var operation: String
     public var status: Int
   }
@@ -153,7 +153,8 @@ public final class Dispatcher {
         return .answer(response)
       }
       do throws(Problem) {
-        let bearer = try authorization.authorize(route.access, head, nowSeconds: clock.wallSeconds)
+        let bearer = try authorization.authorize(
+          route.access, head, nowSeconds: clock.wallSeconds, graceSeconds: route.expiredTokens?.seconds ?? 0)
         let context = context(of: head, for: route, isKnown: bearer != nil)
         return .serve(AdmittedRequest(route: route, parameters: parameters, bearer: bearer, context: context))
       } catch {
@@ -241,12 +242,15 @@ public final class Dispatcher {
     for refusal in options.refusals where admitted.route.access != .node {
       if let problem = refusal() { throw problem }
     }
-    if let bearer = admitted.bearer {
-      try await authorization.checkSession(of: bearer, for: admitted.route)
-      authorization.watch(request.body, of: bearer)
-    }
-    if let members = admitted.route.members {
-      try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
+    if admitted.bearer?.isExpired == true {
+      try? await readBody(of: &request, for: admitted.route)
+      guard admitted.route.expiredTokens?.hasProof(request) == true else { throw Authorization.expired }
+    } else {
+      if let bearer = admitted.bearer {
+        try await authorization.checkSession(of: bearer, for: admitted.route)
+        authorization.watch(request.body, of: bearer)
+      }
+      try await readBody(of: &request, for: admitted.route)
     }
     try request.readQuery(admitted.route.query)
     if admitted.route.access == .profile, let account = admitted.bearer?.account {
@@ -262,6 +266,11 @@ public final class Dispatcher {
       return try await admitted.route.handler(request)
     }
     return try await repeated.answer(key, to: request, of: admitted.route.operation, run: admitted.route.handler)
+  }
+
+  private func readBody(of request: inout WebRequest, for route: Route) async throws {
+    guard let members = route.members else { return }
+    try await request.readJSON(members: members, maxBytes: Int(route.maxBodyBytes))
   }
 
   /// - Throws: 429 where the client asks too often: who bears a token, or who comes from a place.

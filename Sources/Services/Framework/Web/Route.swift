@@ -203,6 +203,15 @@ public final class Route {
 
   private var startsStream = false
 
+  /// Lets the route take a session's access token for a while after it has expired, with another proof in the body.
+  /// Nothing is known of such a token's session, so the handler must check it before it does anything else.
+  public func takingExpiredTokens(forSeconds seconds: Int64, if hasProof: @escaping (WebRequest) -> Bool) -> Route {
+    expiredTokens = (seconds, hasProof)
+    return self
+  }
+
+  private(set) var expiredTokens: (seconds: Int64, hasProof: (WebRequest) -> Bool)?
+
   /// Whether it answers with a file.
   var isBinary: Bool { if case .binary = result { true } else { false } }
 

@@ -2,6 +2,9 @@
 //
 // Each part is done whatever becomes of the others. The status is the renewal's, since only that decides whether the
 // player may go on.
+//
+// A current lease lets an access token serve for heartbeats after it has expired, which saves most token refreshes.
+// The renewal then comes first, because only it finds out whether the device is still signed in.
 
 import Base
 import Slots
@@ -49,6 +52,8 @@ private struct HeartbeatAnswer: APIObject {
 
 /// Loop-bound.
 final class Heartbeats {
+  private static let expiredTokenSeconds: Int64 = 3600
+
   private let batcher: HeartbeatBatcher
   private let streams: any StreamSlots
   private let positions: Positions
@@ -101,12 +106,23 @@ final class Heartbeats {
       ] + StreamRenewal.refusals,
       result: .response(HeartbeatAnswer.self)
     ) { try await self.heartbeat($0) }
+    .takingExpiredTokens(forSeconds: Self.expiredTokenSeconds) { [streams] request in
+      var heartbeat = Heartbeat(parts: [])
+      guard (try? heartbeat.read(request.json)) != nil, let lease = heartbeat.lease else { return false }
+      return streams.isCurrent(lease: lease, of: heartbeat.streamID)
+    }
   }
 
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
     try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
+    if request.bearer?.isExpired == true {
+      let renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease)
+      var answer = await saveParts(of: request)
+      answer.renewal = renewal
+      return WebResponse(answer)
+    }
     let saving = spawner.begin { await self.saveParts(of: request) }
     let renewal: StreamRenewal
     do { renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) } catch {

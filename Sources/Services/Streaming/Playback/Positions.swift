@@ -1,6 +1,7 @@
 // Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
 // that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home
 // page follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
+// Other datacenters get those, and only one of the heartbeats in between.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
@@ -93,8 +94,10 @@ final class Positions {
       sitting.watchedAt = last.watchedAt
       if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
         sitting.settledPosition = last.settledPosition
+        sitting.replicatedAt = last.replicatedAt(after: sitting)
         sittings.set(sitting)
-        _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
+        _ = try await session.execute(
+          sitting.bookmark, timestampMicroseconds: sitting.timestamp, isSparse: sitting.replicatedAt != nil)
         return report.resumeMilliseconds
       }
       if !isLate, last.isPlayedOn(to: report) {
@@ -161,8 +164,12 @@ final class Positions {
     }
   }
 
-  /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.
+  /// Brings the history and other datacenters to where the bookmark is. If that fails, or the node dies first, the
+  /// history stays behind, and other datacenters do until a repair.
   private func end(_ sitting: Sitting) async throws {
+    if sitting.replicatedAt != nil {
+      _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
+    }
     guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
     try await write(sitting, isNewest: false)
   }

@@ -12,6 +12,9 @@ struct Sitting {
 
   /// How far the history may be behind the bookmark: five minutes, and a twentieth of the title.
   private static let maxLagMilliseconds: Int64 = 300_000
+  /// A heartbeat's position goes to other datacenters once theirs is this old, which is once between two
+  /// updates of the history.
+  private static let maxRemoteLagMicroseconds = maxLagMilliseconds * 1000 / 2
 
   var profileID: UUID
   /// The last one.
@@ -23,6 +26,8 @@ struct Sitting {
   var watchedAt: Int64
   /// The position that the history has, milliseconds.
   var settledPosition: Int64
+  /// The timestamp of the last bookmark that went to all datacenters; nil if that is this one.
+  var replicatedAt: Int64?
 
   var key: Key { Key(profileID: profileID, videoID: report.videoID) }
   var bookmark: SimpleStatement {
@@ -47,6 +52,12 @@ struct Sitting {
   func goesOn(to next: PositionReport, of durationMilliseconds: Int64) -> Bool {
     let lag = next.positionMilliseconds - settledPosition
     return !next.isCompleted && lag >= 0 && lag <= min(Self.maxLagMilliseconds, durationMilliseconds / 20)
+  }
+
+  /// - Returns: `replicatedAt` for the next report, which is nil if that has to go to all datacenters.
+  func replicatedAt(after next: Sitting) -> Int64? {
+    let last = replicatedAt ?? timestamp
+    return next.report.isHeartbeat && next.timestamp - last < Self.maxRemoteLagMicroseconds ? last : nil
   }
 
   /// Whether it has come there by playing, at twice the speed at most.

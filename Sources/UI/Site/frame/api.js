@@ -15,9 +15,10 @@ const unavailable = () => new Problem("unavailable", {status: 503})
 /**
  * The answer's JSON; throws a `Problem`. What is sent may come twice, so what must not happen twice has a `key`.
  * With `needsQuorum`, an answer that may be out of date counts as a 503.
+ * With `takesOldToken`, the token is refreshed only once it is refused.
  */
-export async function ask(method, path, body, {key, needsQuorum} = {}) {
-  if (session.token) renewSoon()
+export async function ask(method, path, body, {key, needsQuorum, takesOldToken} = {}) {
+  if (session.token && !takesOldToken) renewSoon()
   for (let tries = 1, isRenewed = false; ; tries++) {
     const [origin, token] = [apiNode(), session.token]
     const headers = {...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
@@ -48,7 +49,7 @@ export async function ask(method, path, body, {key, needsQuorum} = {}) {
 export const askFor = (method, path, values) => ask(method, `${path}?${query({profile_id: session.profile.profile_id, ...values})}`)
 
 /** The same with a body. */
-export const tellFor = (method, path, values) => ask(method, path, {profile_id: session.profile.profile_id, ...values})
+export const tellFor = (method, path, values, options) => ask(method, path, {profile_id: session.profile.profile_id, ...values}, options)
 
 export function query(values) {
   return Object.entries(values).filter(([, value]) => value != null && value !== "")

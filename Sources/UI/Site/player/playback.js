@@ -90,7 +90,7 @@ export class Playback {
 
   /** `more` is the position and events, if there are any. */
   async #renew(more) {
-    const answer = await tellFor("PUT", "/playback/heartbeat", {...this.#names, lease: this.#lease, ...more})
+    const answer = await tellFor("PUT", "/playback/heartbeat", {...this.#names, lease: this.#lease, ...more}, {takesOldToken: true})
     this.#lease = answer.lease
     if (!this.manifest.stream_limits) this.link.pass = answer.media_pass
     if (answer.is_plan_larger) throw new Problem("plan-changed", {status: 409})

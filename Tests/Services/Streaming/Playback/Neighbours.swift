@@ -24,6 +24,7 @@ struct FreeStreams: StreamSlots {
 
 extension StreamSlots {
   func readAhead(_ userID: UUID) -> AccountReadAhead? { nil }
+  func isCurrent(lease: String, of id: UUID) -> Bool { false }
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal { throw Problem.notFound() }
 }
 
