@@ -321,7 +321,7 @@ let modules: [Module] = [
     "Sources/Edge",
     imports: [
       "Base", "Codec", "Delivery", "EdgeAPI", "HTTP", "HTTPServer", "Media", "MediaStore", "Placement", "Web", "World",
-    ], tests: ["Crypto", "TestWeb", "TestWorld"]),
+    ], system: ["Synchronization"], tests: ["Crypto", "TestWeb", "TestWorld"]),
   Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
   Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
   Module("Cluster/Simulation/TestWorld", imports: ["Base", "World"], tests: nil),
@@ -380,9 +380,9 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Edges",
     imports: [
-      "Base", "CLI", "Configure", "Connect", "Edge", "EdgeAPI", "Fleet", "LocalSystem", "Loop", "Placement", "Serve",
-      "Sizing", "Web", "World",
-    ], tests: nil),
+      "Base", "CLI", "Configure", "Connect", "Edge", "EdgeAPI", "Fleet", "LocalSystem", "Loop", "Node", "Placement",
+      "Serve", "Sizing", "Web", "World",
+    ], system: ["Glibc"], tests: nil),
   Module(
     "Sources/Commands/Nodetool",
     imports: ["Base", "CLI", "Connect", "Data", "LocalSystem", "Node", "Operate", "Text", "Web", "World"],

@@ -1,6 +1,7 @@
 """What edge caches cost and save, for `Tools/bench --edges`. It needs Debian's nginx-light and wrk.
 
 cpu      CPU per MiB from the page cache, in turns with nginx, with and without TLS
+loops    CPU per MiB with two event loops, in turns with the last release, and each loop's share
 streams  memory under 2,000 paced streams
 evening  the origin's share of a replayed evening, and how soon a dead edge is dropped
 """
@@ -19,11 +20,12 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
 import fleet
+import releases
 import viewers
 from bars import Bar, run_benchmark
 from cluster import Cluster, expect, request, wait_until
@@ -128,6 +130,65 @@ def cpu(directory: Path) -> list[Bar]:
     return bars
 
 
+@contextmanager
+def released_edge(edges: fleet.Fleet, path: str) -> Iterator[int]:
+    """Runs the last release as edge 2, with edge 1's certificate and the whole file. Gives its process ID."""
+    folder = edges.cluster.directory.parent
+    files = {"certificate_file": folder / "edge.pem", "private_key_file": folder / "edge.key"}
+    edges.reconfigure("edge-2", https_port=PORTS["https"], **files)
+    edges.cluster.stop("edge-2")
+    configuration = edges.cluster.directory / "edge-2" / "edge.yaml"
+    configuration.write_text(re.sub(r"(?m)^loops:.*$", "", configuration.read_text()))
+    url = f"http://{fleet.edge_address('edge-2')}:{fleet.PORT}{path}"
+
+    def has_file() -> bool:
+        with suppress(OSError):
+            return len(request("GET", url, seconds=60)[2]) == FILE_BYTES
+        return False
+
+    with subprocess.Popen(
+        [releases.last_binary(), "edge", "--config", configuration], stderr=subprocess.DEVNULL
+    ) as edge:
+        try:
+            wait_until(has_file, 60, "the last release's edge serves the file")
+            yield edge.pid
+        finally:
+            edge.terminate()
+
+
+def loops(directory: Path) -> list[Bar]:
+    expect(shutil.which("wrk"), "install Debian's wrk")
+    bars = []
+    with running(directory, 1, 2) as edges:
+        edges.reconfigure("edge-1", loops=2)
+        path, _ = serve_one_file(edges, directory)
+        expect(len(request("GET", f"http://{EDGE}:{fleet.PORT}{path}", seconds=60)[2]) == FILE_BYTES, "a short file")
+        script = directory / "ranges.lua"
+        with released_edge(edges, path) as released:
+            sides = [(edges.pid("edge-1"), EDGE), (released, fleet.edge_address("edge-2"))]
+            for scheme, port in PORTS.items():
+                for size in SEGMENT_BYTES:
+                    script.write_text(WRK_SCRIPT.format(size=size, count=FILE_BYTES // size))
+                    rounds = [
+                        [
+                            microseconds_per_mebibyte(pid, f"{scheme}://{host}:{port}{path}", script)
+                            for pid, host in sides
+                        ]
+                        for _ in range(ROUNDS)
+                    ]
+                    ours, theirs = map(statistics.median, zip(*rounds, strict=True))
+                    print(f"{scheme}, {size:,} bytes: {ours:.0f} us per MiB, the last release {theirs:.0f}", flush=True)
+                    ratio = statistics.median(new / old for new, old in rounds)
+                    bars.append(Bar(f"CPU per MiB over the last release's, {scheme}, {size:,} bytes", ratio, 1.1))
+        sent = [value for name, value in edges.metrics("edge-1").items() if name.startswith("loop_sent_bytes_total")]
+        stored = sum(chunk.stat().st_size for chunk in edges.chunks("edge-1", path))
+    return [
+        *bars,
+        Bar("the busier loop's share of the bytes", max(sent) / sum(sent), 0.6),
+        Bar("bytes in the cache over the file's", stored / FILE_BYTES, 1),
+    ]
+
+
 def open_stream(scheme: str, path: str, context: ssl.SSLContext) -> socket.socket:
     """Asks for the rest of the file from a random place, and can hold little of it."""
     stream = socket.socket()
@@ -222,7 +283,7 @@ def seconds_to_drop(edges: fleet.Fleet, name: str) -> float:
 
 
 def main() -> int:
-    parts: dict[str, Callable[[Path], list[Bar]]] = {"cpu": cpu, "streams": streams, "evening": evening}
+    parts: dict[str, Callable[[Path], list[Bar]]] = {part.__name__: part for part in (cpu, loops, streams, evening)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", nargs="+", choices=list(parts), default=list(parts))
     names = parser.parse_args().only

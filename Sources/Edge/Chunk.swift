@@ -22,7 +22,7 @@ struct Chunk: Hashable {
   func range(in sizeBytes: Int64) -> Range<Int64> { number * Self.bytes..<min(sizeBytes, (number + 1) * Self.bytes) }
 }
 
-final class CachedFile {
+final class CachedFile: Sendable {
   static let root = "cache"
   /// The start of the stored checksums, which has the file's size.
   static let headerBytes = 10

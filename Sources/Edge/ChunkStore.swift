@@ -1,7 +1,4 @@
 // The chunks on an edge's disk. Nothing is synced: whatever a crash leaves is checked before it is served.
-//
-// Checking each request's bytes would cost more than sending them. So a checked chunk is trusted for as long as the
-// kernel will send the same bytes: while nobody has written to the file, and it has not left the page cache.
 
 import Base
 import Delivery
@@ -12,24 +9,7 @@ import World
 
 /// Loop-bound.
 final class ChunkStore {
-  private final class OpenChunk {
-    let file: any DiskFile
-    let changeStamp: Int64?
-    let checkedAt: Instant
-    var seenInMemoryAt: Instant
-
-    init(_ file: any DiskFile, changeStamp: Int64?, at now: Instant) {
-      self.file = file
-      self.changeStamp = changeStamp
-      checkedAt = now
-      seenInMemoryAt = now
-    }
-  }
-
   static let maxOpenChunks = 4096
-  private static let maxTrust = Duration.seconds(300)
-  /// The kernel does not evict pages that were used a moment ago.
-  private static let memoryCheckInterval = Duration.seconds(1)
   /// Each check holds one block in memory.
   private static let maxChecksAtOnce = 16
   /// Checksums take 32 MiB for each TiB, so only those of the files in use are in memory.
@@ -40,9 +20,11 @@ final class ChunkStore {
   private(set) var index = ChunkIndex()
   /// Rises whenever a chunk of the plan is lost.
   private(set) var lostPlannedChunks = 0
+  /// Has the other loops close these chunks, so that deleting them frees their space.
+  var recall: ([Chunk]) async -> Void = { _ in }
   /// By `cacheKey`.
   private var filesInUse = S3FIFO<UInt64, CachedFile>()
-  private var open = BoundedCache<Chunk, OpenChunk>(capacity: maxOpenChunks)
+  private var open = BoundedCache<Chunk, CheckedChunk>(capacity: maxOpenChunks)
   /// The files whose directory and checksums are on disk. It changes only in a file's turn.
   private var directories: Set<UInt64> = []
   private let fileTurns = Turns<UInt64>()
@@ -136,17 +118,10 @@ final class ChunkStore {
 
   func use(_ chunk: Chunk) { index.use(chunk) }
 
-  /// The chunk's file, if it can be sent without another check.
-  func trusted(_ chunk: Chunk) -> (any DiskFile)? {
-    let now = world.clock.now
-    guard let known = open.get(chunk), now - known.checkedAt < Self.maxTrust, let stamp = known.changeStamp,
-      known.file.changeStamp == stamp, index.contains(chunk)
-    else { return nil }
-    if now - known.seenInMemoryAt >= Self.memoryCheckInterval {
-      guard known.file.isInMemory else { return nil }
-      known.seenInMemoryAt = now
-    }
-    return known.file
+  /// Nil unless it can be sent without another check.
+  func trusted(_ chunk: Chunk) -> CheckedChunk? {
+    guard let known = open.get(chunk), index.contains(chunk), known.isTrusted(at: world.clock.now) else { return nil }
+    return known
   }
 
   /// Reads a stored chunk and compares it with its checksums.
@@ -220,7 +195,8 @@ final class ChunkStore {
 
   private func trust(_ opened: any DiskFile, as chunk: Chunk, changeStamp: Int64?) {
     guard index.contains(chunk) else { return }
-    open.set(chunk, OpenChunk(opened, changeStamp: changeStamp, at: world.clock.now))
+    let now = world.clock.now
+    open.set(chunk, CheckedChunk(opened, changeStamp: changeStamp, checkedAt: now, inMemoryAt: now))
   }
 
   // MARK: Removing
@@ -254,13 +230,15 @@ final class ChunkStore {
       defer { fileTurns.end(removal.key) }
       // A chunk may have been fetched again meanwhile.
       let chunks = removal.chunks.filter { !index.contains($0) }
+      let lent = chunks.filter { open.get($0)?.isLent == true }
       for chunk in chunks { open.remove(chunk) }
-      guard index.file(removal.key) != nil else {
+      if index.file(removal.key) == nil {
         directories.remove(removal.key)
         await delete(path: CachedFile.directory(of: removal.file))
-        continue
+      } else {
+        for chunk in chunks { await delete(path: CachedFile.path(of: chunk, of: removal.file)) }
       }
-      for chunk in chunks { await delete(path: CachedFile.path(of: chunk, of: removal.file)) }
+      if !lent.isEmpty { await recall(lent) }
     }
   }
 

@@ -40,8 +40,7 @@ final class ControlLink {
   let key: EdgeKey
   private let fetch: any Fetch
   private let world: World
-  /// The cluster's time at a moment of the monotonic clock.
-  private var anchor: (milliseconds: Int64, at: Instant)
+  private var anchor: ClusterTime
   /// Added to the time in tokens. It comes from an unsigned Date header, so it decides nothing else.
   private var tokenCorrectionSeconds: Int64 = 0
   /// Nil unless the last check-in succeeded.
@@ -56,14 +55,17 @@ final class ControlLink {
     self.key = key
     self.fetch = fetch
     self.world = world
-    anchor = (world.clock.wallMilliseconds, world.clock.now)
+    anchor = ClusterTime(milliseconds: world.clock.wallMilliseconds, at: world.clock.now)
   }
 
-  var nowMilliseconds: Int64 { anchor.milliseconds + (world.clock.now - anchor.at).wholeMilliseconds }
+  var nowMilliseconds: Int64 { anchor.milliseconds(at: world.clock.now) }
   var nowSeconds: Int64 { nowMilliseconds / 1000 }
   var clockOffsetMilliseconds: Int64 { nowMilliseconds - world.clock.wallMilliseconds }
   var isConnected: Bool { connectedAt.map { world.clock.now - $0 <= Self.maxSilence } ?? false }
   var addresses: MediaAddresses? { instructions.map { MediaAddresses(keys: $0.mediaKeys) } }
+  var terms: MediaTerms {
+    MediaTerms(keys: instructions?.mediaKeys, passSeconds: instructions?.passSeconds ?? 0, time: anchor)
+  }
 
   /// Takes up the instructions of the last run, if they are intact.
   func load() async {
@@ -73,7 +75,8 @@ final class ControlLink {
     else { return }
     instructions = stored
     lastContactSeconds = (stored.timeMilliseconds + Self.saveInterval.wholeMilliseconds) / 1000
-    anchor = (max(stored.timeMilliseconds, world.clock.wallMilliseconds + offset), world.clock.now)
+    let milliseconds = max(stored.timeMilliseconds, world.clock.wallMilliseconds + offset)
+    anchor = ClusterTime(milliseconds: milliseconds, at: world.clock.now)
   }
 
   /// Tries each node until one answers.
@@ -130,7 +133,7 @@ final class ControlLink {
     instructions = received
     isRejected = false
     lastContactSeconds = received.timeMilliseconds / 1000
-    anchor = (received.timeMilliseconds, now)
+    anchor = ClusterTime(milliseconds: received.timeMilliseconds, at: now)
     tokenCorrectionSeconds = 0
     connectedAt = now
     guard isSaveDue else { return }

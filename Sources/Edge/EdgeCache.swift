@@ -4,19 +4,10 @@ import Base
 import Delivery
 import EdgeAPI
 import Media
-import MediaStore
-import Web
 import World
 
 /// Loop-bound.
-final class EdgeCache {
-  /// Checked bytes of one chunk.
-  struct Piece {
-    let file: any DiskFile
-    let offset: Int64
-    let count: Int64
-  }
-
+final class EdgeCache: ChunkSource {
   /// Each may hold a chunk in memory while the disk is slower than the network.
   private static let maxTransfers = 128
 
@@ -36,6 +27,8 @@ final class EdgeCache {
     self.spawner = spawner
     lookups = SharedWork(spawner: spawner)
   }
+
+  func fileInUse(_ key: UInt64) -> CachedFile? { store.fileInUse(key) }
 
   func file(_ published: PublishedFile, mayFetch: Bool) async throws -> CachedFile {
     if let stored = try await store.file(published.cacheKey) {
@@ -72,13 +65,11 @@ final class EdgeCache {
     return missing
   }
 
-  /// The start of a range, if it can be sent at once.
   func readyPiece(_ range: Range<Int64>, of file: CachedFile) -> Piece? {
     let chunk = file.chunk(at: range.lowerBound)
-    return store.trusted(chunk).map { hit(range, in: chunk, $0) }
+    return store.trusted(chunk).map { hit(range, in: chunk, $0.file) }
   }
 
-  /// The start of a range: at least one byte.
   func piece(_ range: Range<Int64>, of file: CachedFile, mayFetch: Bool) async throws -> Piece {
     if let ready = readyPiece(range, of: file) { return ready }
     let chunk = file.chunk(at: range.lowerBound)
@@ -97,10 +88,9 @@ final class EdgeCache {
   }
 
   private func hit(_ range: Range<Int64>, in chunk: Chunk, _ opened: any DiskFile) -> Piece {
-    let offset = range.lowerBound % Chunk.bytes
-    // One viewer reads a chunk in several requests, and must count only once.
-    if offset == 0 { store.use(chunk) }
-    return Piece(file: opened, offset: offset, count: min(Int64(range.count), opened.sizeBytes - offset))
+    let piece = Piece(startOf: range, in: opened)
+    if piece.countsAsUse { store.use(chunk) }
+    return piece
   }
 
   private func transfer(_ chunk: Chunk, of file: CachedFile, isFill: Bool) throws -> ChunkTransfer {
@@ -110,68 +100,5 @@ final class EdgeCache {
     transfers[chunk] = transfer
     spawner.spawn { await transfer.run(into: self.store, from: self.upstreams) { self.transfers[chunk] = nil } }
     return transfer
-  }
-}
-
-/// The cache as one kind of client sees it. Loop-bound.
-final class CacheSource: MediaSource {
-  private let cache: EdgeCache
-  /// Another edge gets only what is cached.
-  private let isForPlayers: Bool
-
-  init(_ cache: EdgeCache, isForPlayers: Bool) {
-    self.cache = cache
-    self.isForPlayers = isForPlayers
-  }
-
-  func checksums(of file: PublishedFile) async throws -> BlockChecksums {
-    try await cache.file(file, mayFetch: isForPlayers).checksums
-  }
-
-  func text(_ published: PublishedFile) async throws -> String {
-    let file = try await cache.file(published, mayFetch: isForPlayers)
-    guard file.sizeBytes <= FileStore.maxTextBytes else { throw EdgeFailure("the manifest is too large") }
-    var bytes: [UInt8] = []
-    while bytes.count < file.sizeBytes {
-      let piece = try await cache.piece(Int64(bytes.count)..<file.sizeBytes, of: file, mayFetch: isForPlayers)
-      let read = try await piece.file.read(at: piece.offset, count: Int(piece.count))
-      guard read.count == piece.count else { throw DiskFailure.tooShort(piece.file.path) }
-      bytes += read
-    }
-    cache.health.playerBytes += file.sizeBytes
-    return String(decoding: bytes, as: UTF8.self)
-  }
-
-  /// Waits for the first bytes, so that a failure gets a status and not a broken body.
-  func content(of published: PublishedFile, for ranges: (Int64) -> [Range<Int64>]) async throws -> MediaContent {
-    let file = try await cache.file(published, mayFetch: isForPlayers)
-    guard let first = ranges(file.sizeBytes).first else {
-      return MediaContent(sizeBytes: file.sizeBytes) { [self.later($0, of: file)] }
-    }
-    let start = try await parts(first, of: file)
-    return MediaContent(sizeBytes: file.sizeBytes) { $0 == first ? start : [self.later($0, of: file)] }
-  }
-
-  private func parts(_ range: Range<Int64>, of file: CachedFile) async throws -> [WebBodyPart] {
-    parts(range, of: file, from: try await cache.piece(range, of: file, mayFetch: isForPlayers))
-  }
-
-  /// What is ready of a range, and a part that waits for the rest.
-  func parts(_ range: Range<Int64>, of file: CachedFile, from start: EdgeCache.Piece) -> [WebBodyPart] {
-    var parts: [WebBodyPart] = []
-    var rest = range
-    var next: EdgeCache.Piece? = start
-    while let piece = next {
-      parts.append(.file(piece.file, offset: piece.offset, count: piece.count))
-      if isForPlayers { cache.health.playerBytes += piece.count } else { cache.health.peerBytes += piece.count }
-      rest = rest.lowerBound + piece.count..<rest.upperBound
-      if rest.isEmpty { return parts }
-      next = range.count - rest.count < MediaContent.stretchBytes ? cache.readyPiece(rest, of: file) : nil
-    }
-    return parts + [later(rest, of: file)]
-  }
-
-  private func later(_ range: Range<Int64>, of file: CachedFile) -> WebBodyPart {
-    .later(count: Int64(range.count)) { try await self.parts(range, of: file) }
   }
 }

@@ -11,22 +11,14 @@ enum Tier: String, CaseIterable {
 
 /// Loop-bound.
 final class EdgeHealth {
-  enum Refusal: String, CaseIterable { case invalid, expired, unavailable, busy }
-
   /// So many disk errors in a row take the edge out of steering for a while.
   private static let maxDiskErrors = 3
   private static let diskRest = Duration.seconds(30)
 
-  var playerBytes: Int64 = 0
-  var peerBytes: Int64 = 0
   var missedBytes: [Tier: Int64] = [:]
   var fillBytes: [Tier: Int64] = [:]
   var fetches: [Tier: Int64] = [:]
-  var refusals: [Refusal: Int64] = [:]
   var unreachableUpstreams = 0
-  var graceRequests = 0
-  var clientDataRequests = 0
-  var starvedRequests = 0
   var purgedFiles = 0
   private var wrongAnswers = 0
   private var damagedChunks = 0
@@ -72,7 +64,7 @@ final class EdgeHealth {
     if lines.pass(clock.now) != nil { log.warning(event, facts) }
   }
 
-  var gauges: [ServiceGauge] {
+  func gauges(with served: ServedCounts) -> [ServiceGauge] {
     func family<Key: RawRepresentable<String> & CaseIterable>(
       _ name: String, _ help: String, by label: String, _ counts: [Key: Int64]
     ) -> [ServiceGauge] {
@@ -84,19 +76,19 @@ final class EdgeHealth {
       family("edge_missed_bytes_total", "Bytes fetched because a player asked for them.", by: "source", missedBytes),
       family("edge_fill_bytes_total", "Bytes fetched for the plan.", by: "source", fillBytes),
       family("edge_upstream_fetches_total", "Upstream requests that brought a chunk.", by: "source", fetches),
-      family("edge_refused_requests_total", "Players' requests that were refused.", by: "cause", refusals),
+      family("edge_refused_requests_total", "Players' requests that were refused.", by: "cause", served.refusals),
     ]
     return families.joined() + [
-      ServiceGauge("edge_sent_bytes_total", sent, Int(playerBytes), label: ("to", "player")),
-      ServiceGauge("edge_sent_bytes_total", sent, Int(peerBytes), label: ("to", "edge")),
+      ServiceGauge("edge_sent_bytes_total", sent, Int(served.playerBytes), label: ("to", "player")),
+      ServiceGauge("edge_sent_bytes_total", sent, Int(served.peerBytes), label: ("to", "edge")),
       ServiceGauge("edge_upstream_failures_total", failed, unreachableUpstreams, label: ("cause", "no_answer")),
       ServiceGauge("edge_upstream_failures_total", failed, wrongAnswers, label: ("cause", "wrong_bytes")),
       ServiceGauge("edge_damaged_chunks_total", "Cached chunks that failed their checksums.", damagedChunks),
       ServiceGauge("edge_disk_errors_total", "Failed reads and writes of the cache.", diskErrors),
       ServiceGauge("edge_purged_files_total", "Files removed with a taken-down or replaced title.", purgedFiles),
-      ServiceGauge("edge_grace_requests_total", "Expired passes honoured during an outage.", graceRequests),
-      ServiceGauge("edge_cmcd_requests_total", "Requests with Common Media Client Data.", clientDataRequests),
-      ServiceGauge("edge_cmcd_starved_requests_total", "Those that reported an empty buffer.", starvedRequests),
+      ServiceGauge("edge_grace_requests_total", "Expired passes honoured during an outage.", served.graceRequests),
+      ServiceGauge("edge_cmcd_requests_total", "Requests with Common Media Client Data.", served.clientDataRequests),
+      ServiceGauge("edge_cmcd_starved_requests_total", "Those that reported an empty buffer.", served.starvedRequests),
     ]
   }
 }

@@ -33,22 +33,24 @@ final class EdgeMedia {
 
   /// A player uses one URL for many ranges, and checking it takes two HMACs.
   private static let maxKnownURLs = 16_384
-  private static let maxKeyBytes: Int64 = 64 << 10
 
-  private let cache: EdgeCache
+  let counter = ServedCounter()
+  private let cache: any ChunkSource
   private let forPlayers: CacheSource
-  private let control: ControlLink
-  private let fetch: any Fetch
+  private let terms: CurrentTerms
+  private let fetchKey: (_ path: String) async throws -> FetchResponse
   private let gate: MediaGate
   private var checker: Checker?
   private var known = BoundedCache<String, KnownURL>(capacity: maxKnownURLs)
-  private var health: EdgeHealth { cache.health }
 
-  init(cache: EdgeCache, control: ControlLink, fetch: any Fetch, gate: MediaGate) {
+  init(
+    cache: any ChunkSource, gate: MediaGate, terms: CurrentTerms,
+    fetchKey: @escaping (_ path: String) async throws -> FetchResponse
+  ) {
     self.cache = cache
-    forPlayers = CacheSource(cache, isForPlayers: true)
-    self.control = control
-    self.fetch = fetch
+    forPlayers = CacheSource(cache, counter: counter, isForPlayers: true)
+    self.terms = terms
+    self.fetchKey = fetchKey
     self.gate = gate
   }
 
@@ -67,21 +69,21 @@ final class EdgeMedia {
     return route
   }
 
-  /// Follows the control link's keys.
-  func updateKeys() {
-    let addresses = control.addresses
-    guard addresses?.keys != checker?.addresses.keys else { return }
+  func follow(_ newTerms: MediaTerms) {
+    terms.value = newTerms
+    guard newTerms.keys != checker?.addresses.keys else { return }
+    let addresses = newTerms.keys.map(MediaAddresses.init(keys:))
     known.removeAll()
     checker = addresses.map {
       Checker(
         addresses: $0, forPlayers: MediaFiles(source: forPlayers, addresses: $0),
-        forEdges: MediaFiles(source: CacheSource(cache, isForPlayers: false), addresses: $0))
+        forEdges: MediaFiles(source: CacheSource(cache, counter: counter, isForPlayers: false), addresses: $0))
     }
   }
 
   /// Nearly every request: one more range at a URL that has not expired, whose start is cached and checked.
   private func serveAtOnce(_ head: RequestHead, path: String) -> WebResponse? {
-    guard let url = known.get(path), control.nowSeconds < gate.knownEnd(of: url.grant, passEndsAt: url.endsAt),
+    guard let url = known.get(path), terms.nowSeconds < gate.knownEnd(of: url.grant, passEndsAt: url.endsAt),
       let file = url.file, let representation = url.representation,
       case .ranges(let ranges)? = representation.body(for: head),
       ranges.count == 1, let start = cache.readyPiece(ranges[0], of: file)
@@ -113,7 +115,7 @@ final class EdgeMedia {
   private func remember(_ url: KnownURL) {
     guard !PublishedFile.namesOthers(url.grant.file), let published = PublishedFile(name: url.grant.file),
       published.type != PublishedFile.subtitlesType,
-      let file = cache.store.fileInUse(published.cacheKey), file.published.sha256 == published.sha256
+      let file = cache.fileInUse(published.cacheKey), file.published.sha256 == published.sha256
     else { return }
     url.file = file
     url.representation = Representation(published, sizeBytes: file.sizeBytes)
@@ -121,16 +123,16 @@ final class EdgeMedia {
 
   private func validURL(_ path: String, _ addresses: MediaAddresses) async throws(Problem) -> KnownURL {
     guard let url = known.get(path) ?? verify(path, addresses) else {
-      health.refusals[.invalid, default: 0] += 1
+      counter.counts.refusals[.invalid, default: 0] += 1
       throw MediaAddresses.Refusal.invalid.problem
     }
     do {
       let endsAt = try await gate.admit(url.grant, passEndsAt: url.endsAt)
-      if endsAt <= control.nowSeconds { health.graceRequests += 1 }
+      if endsAt <= terms.nowSeconds { counter.counts.graceRequests += 1 }
     } catch {
       let isRefused = error.status == 403
       guard isRefused || url.grant.meteredUserID == nil else { throw refusal(of: error) }
-      health.refusals[.expired, default: 0] += 1
+      counter.counts.refusals[.expired, default: 0] += 1
       // Even if no node answers, a newer pass would be served.
       throw isRefused ? error : MediaAddresses.Refusal.expired.problem
     }
@@ -147,17 +149,16 @@ final class EdgeMedia {
   /// The cause is not shown, because it names hosts of the operator's network.
   private func refusal(of error: any Error) -> Problem {
     if error as? FetchFailure == .busy || error as? DiskFailure == .busy {
-      health.refusals[.busy, default: 0] += 1
+      counter.counts.refusals[.busy, default: 0] += 1
       return Problem(429, "busy", "The edge is busy", "Use the next pathway.", retryAfterSeconds: 1)
     }
-    health.refusals[.unavailable, default: 0] += 1
+    counter.counts.refusals[.unavailable, default: 0] += 1
     return .notFound("This edge cannot serve the file now. Use the next pathway.")
   }
 
   /// An HLS playlist names its key beside its segments. Only a node may give a key out, so it is never cached.
   private func key(_ head: RequestHead) async throws -> WebResponse {
-    let answer = try await fetch.send(
-      FetchRequest(.get, control.nodes[0] + head.target.path, maxBodyBytes: Self.maxKeyBytes, timeout: .seconds(5)))
+    let answer = try await fetchKey(head.target.path)
     guard [200, 403, 429].contains(answer.status) else { throw EdgeFailure("HTTP \(answer.status)") }
     let type = answer.isSuccess ? "application/octet-stream" : Problem.contentType
     var response = WebResponse(answer.status, contentType: type, bytes: answer.body)
@@ -169,7 +170,7 @@ final class EdgeMedia {
   private func countClientData(_ head: RequestHead) {
     let data = head.target.parameter("CMCD") ?? head.value(of: "cmcd-status") ?? head.value(of: "cmcd-session")
     guard let data else { return }
-    health.clientDataRequests += 1
-    if data.split(separator: ",").contains("bs") { health.starvedRequests += 1 }
+    counter.counts.clientDataRequests += 1
+    if data.split(separator: ",").contains("bs") { counter.counts.starvedRequests += 1 }
   }
 }

@@ -1,4 +1,5 @@
-// An edge cache: the parts of this module put together, with their listeners and background jobs.
+// An edge cache: the parts of this module put together, with their listeners and background jobs. This is its first
+// loop, which has the cache and checks in. The others are `EdgeWorker`s.
 
 import Base
 import Delivery
@@ -9,20 +10,31 @@ import World
 
 /// Loop-bound.
 public final class EdgeServer {
-  /// Besides those of its connections: open chunks, transfers and upstream connections.
-  public static let otherDescriptors = ChunkStore.maxOpenChunks + 1024
+  private static let maxKeyBytes: Int64 = 64 << 10
 
-  public private(set) lazy var listener = makeListener(
-    [media.route, healthRoute], audience: .everybody, maxConnections: settings.maxConnections)
-  public private(set) lazy var adminListener = makeListener(
-    [metricsRoute, healthRoute], audience: .operators(names: []), maxConnections: 64)
+  /// Besides those of its connections: open chunks, transfers and upstream connections.
+  public static func otherDescriptors(loops: Int) -> Int {
+    ChunkStore.maxOpenChunks + 1024 + (loops - 1) * RemoteCache.maxOpenChunks
+  }
+
+  public var listener: HTTPListener { serving.listener }
+  public private(set) lazy var adminListener = MediaServing.listener(
+    for: [metricsRoute, serving.healthRoute], audience: .operators(names: []), maxConnections: 64, world: world,
+    log: log)
+  let cache: EdgeCache
+  let streams: KnownStreams
+  private lazy var serving = MediaServing(
+    cache: cache, streams: streams, terms: CurrentTerms(clock: world.clock),
+    maxConnections: settings.connectionsPerLoop, world: world, log: log, key: fetchKey(at:), health: checkAvailable,
+    name: settings.name)
+  private var workers: [Inbox<EdgeWorker>] = []
+  private var caller: Caller?
+  private let transfers: any Fetch
   private let settings: EdgeSettings
   private let world: World
   private let log: Logger
   private let process: () -> ProcessFigures?
   private let control: ControlLink
-  private let cache: EdgeCache
-  private let media: EdgeMedia
   private let filler: Filler
   private let upkeep: CacheUpkeep
   private let jobs: JobRunner
@@ -40,6 +52,7 @@ public final class EdgeServer {
     self.world = world
     self.log = log
     self.process = process
+    self.transfers = transfers
     let health = EdgeHealth(clock: world.clock, log: log)
     control = ControlLink(settings: settings, key: key, fetch: world.fetch, world: world)
     cache = EdgeCache(
@@ -48,8 +61,7 @@ public final class EdgeServer {
       spawner: world.spawner)
     let authority = NodeAuthority(
       control: control, fetch: transfers, entropy: world.entropy, graceSeconds: Int64(settings.outageGraceSeconds))
-    let gate = MediaGate(authority: authority, world: world)
-    media = EdgeMedia(cache: cache, control: control, fetch: transfers, gate: gate)
+    streams = KnownStreams(authority: authority, world: world)
     filler = Filler(cache: cache, control: control, world: world)
     upkeep = CacheUpkeep(cache: cache, filler: filler, control: control, world: world)
     jobs = JobRunner(world: world, session: nil) { _ in true }
@@ -64,7 +76,27 @@ public final class EdgeServer {
     await upkeep.load()
     try await cache.store.load()
     try await upkeep.fitCapacity()
-    media.updateKeys()
+    shareTerms()
+  }
+
+  /// Takes on further loops. Each must then make its `EdgeWorker`.
+  /// - Parameter wake: makes this loop run a tick, from any thread.
+  public func lead(_ loops: EdgeLoops, wake: @escaping @Sendable () -> Void) {
+    workers = loops.workers
+    caller = Caller(world: world, wake: wake)
+    cache.store.recall = { [unowned self] chunks in _ = await onWorkers { $0.cache.giveBack(chunks) } }
+    loops.server.serve(self, world: world, wake: wake)
+    shareTerms()
+  }
+
+  public func reloadSecurity() {
+    world.wire.reloadSecurity()
+    for worker in workers { worker.post { $0.world.wire.reloadSecurity() } }
+  }
+
+  /// Stops the further loops, whatever they are doing.
+  public func endWorkers() {
+    for worker in workers { worker.post { $0.end() } }
   }
 
   public func start() {
@@ -84,25 +116,53 @@ public final class EdgeServer {
     jobs.stop()
     world.spawner.spawn {
       try? await self.checkIn()
-      self.listener.stop(completion: completion)
+      _ = await self.onEachLoop { await $0.stop() }
+      completion()
     }
   }
 
+  /// Only a node may give a content key out.
+  func fetchKey(at path: String) async throws -> FetchResponse {
+    try await transfers.send(
+      FetchRequest(.get, control.nodes[0] + path, maxBodyBytes: Self.maxKeyBytes, timeout: .seconds(5)))
+  }
+
+  /// - Returns: the first loop's result comes first.
+  private func onEachLoop<Value: Sendable>(_ body: @escaping @Sendable (MediaServing) async -> Value) async -> [Value] {
+    let others = world.spawner.begin { await self.onWorkers { await body($0.serving) } }
+    let own = await body(serving)
+    return [own] + ((try? await others.result().get()) ?? [])
+  }
+
+  private func onWorkers<Value: Sendable>(_ body: @escaping @Sendable (EdgeWorker) async -> Value) async -> [Value] {
+    guard let caller, !workers.isEmpty else { return [] }
+    let calls = workers.map { worker -> () async -> Value? in { try? await caller.ask(worker) { await body($0) } } }
+    return await world.spawner.concurrently(calls).compactMap { $0 }
+  }
+
+  private func shareTerms() {
+    let terms = control.terms
+    serving.media.follow(terms)
+    for worker in workers { worker.post { $0.serving.media.follow(terms) } }
+  }
+
   private func checkIn() async throws {
-    measureLoad()
+    let loops = await onEachLoop { $0.figures }
+    measureLoad(loops)
     let wasNew = control.instructions == nil
-    defer { media.updateKeys() }
-    try await control.checkIn(report)
+    defer { shareTerms() }
+    try await control.checkIn(report(loops.served))
     guard wasNew else { return }
+    shareTerms()
     log.info("checked in", ["node": control.nodes[0]])
     try await upkeep.fitCapacity()
   }
 
-  private func measureLoad() {
-    let sent = (bytes: cache.health.playerBytes + cache.health.peerBytes, at: world.clock.now)
+  private func measureLoad(_ loops: [MediaServing.Figures]) {
+    let sent = (bytes: loops.served.sentBytes, at: world.clock.now)
     let microseconds = max(100_000, sent.at.microseconds(since: lastSent.at))
     let megabits = Double(sent.bytes - lastSent.bytes) * 8 / Double(microseconds)
-    let connections = Double(listener.openConnections) / Double(settings.maxConnections)
+    let connections = Double(loops.connections) / Double(settings.maxConnections)
     lastSent = sent
     // Players fetch in bursts.
     load = 0.7 * load + 0.3 * min(1.5, max(megabits / Double(settings.egressMegabits), connections))
@@ -121,7 +181,11 @@ public final class EdgeServer {
     return trouble ?? (control.instructions?.isDraining == true ? "it is draining" : nil)
   }
 
-  private var report: EdgeReport {
+  func checkAvailable() throws {
+    if let cause = whyUnavailable { throw Problem(503, "edge", "The edge takes no new players", cause) }
+  }
+
+  private func report(_ served: ServedCounts) -> EdgeReport {
     var report = EdgeReport.blank
     report.trouble = trouble.map { String($0.prefix(200)) }
     report.load = (min(1, load) * 1000).rounded() / 1000
@@ -130,54 +194,38 @@ public final class EdgeServer {
     report.plannedBytes = filler.plan.bytes
     report.filledBytes = cache.store.index.protectedBytes
     report.fillState = filler.state
-    report.servedBytes = cache.health.playerBytes
+    report.servedBytes = served.playerBytes
     report.missedBytes = cache.health.missedBytes.values.reduce(0, +)
     report.originBytes = cache.health.missedBytes[.origin] ?? 0
     return report
   }
 
-  // MARK: Listeners
-
-  private func makeListener(_ routes: [Route], audience: Audience, maxConnections: Int) -> HTTPListener {
-    var options = DispatcherOptions(audience: audience)
-    options.busyStatus = 429
-    let dispatcher = Dispatcher(
-      table: RouteTable(routes), authorization: Authorization(bearerTokens: nil), options: options, world: world,
-      logger: log)
-    return HTTPListener(dispatcher: dispatcher, world: world, maxConnections: maxConnections)
-  }
-
-  private var healthRoute: Route {
-    Route(
-      .get, "/health", access: .open, priority: .cluster, operation: "health",
-      summary: "Says whether players should be sent here.", answers: [(200, "Yes."), (503, "No; see detail.")],
-      result: .binary
-    ) { _ in
-      if let cause = self.whyUnavailable {
-        return Problem(503, "edge", "The edge takes no new players", cause).response
-      }
-      return WebResponse(json: .object(["status": "ok", "name": .string(self.settings.name)]))
-    }
-  }
+  // MARK: Metrics
 
   private var metricsRoute: Route {
     Route(
       .get, "/metrics", access: .open, listener: .admin, operation: "metrics",
       summary: "Returns the metrics in the Prometheus text format.", answers: [(200, "Metrics.")], result: .binary
     ) { _ in
+      let loops = await self.onEachLoop { $0.figures }
       var lines = MetricLines()
       if let figures = self.process() { lines.process(figures) }
-      lines.gauges(self.gauges + self.cache.health.gauges)
+      lines.gauges(self.gauges(loops) + self.cache.health.gauges(with: loops.served))
       lines.backgroundJobs(self.world.jobs)
-      lines.requests(self.listener.dispatcher.counters)
+      lines.requests(loops.map(\.requests))
       return WebResponse(200, contentType: "text/plain; version=0.0.4; charset=utf-8", bytes: Array(lines.text.utf8))
     }
   }
 
-  private var gauges: [ServiceGauge] {
+  private func gauges(_ loops: [MediaServing.Figures]) -> [ServiceGauge] {
     let index = cache.store.index
     let cached = "Bytes in the cache."
-    return [
+    let byLoop = loops.enumerated().map { number, loop in
+      ServiceGauge(
+        "edge_loop_sent_bytes_total", "Bytes of files sent, by event loop.", Int(loop.served.sentBytes),
+        label: ("loop", "\(number)"))
+    }
+    return byLoop + [
       ServiceGauge("edge_healthy", "1 unless it asks the nodes to steer players away.", trouble == nil ? 1 : 0),
       ServiceGauge("edge_connected", "1 while it checks in with a node.", control.isConnected ? 1 : 0),
       ServiceGauge(
@@ -188,7 +236,12 @@ public final class EdgeServer {
       ServiceGauge("edge_planned_bytes", "The size of its plan.", Int(filler.plan.bytes)),
       ServiceGauge("edge_cached_bytes", cached, Int(index.protectedBytes), label: ("area", "planned")),
       ServiceGauge("edge_cached_bytes", cached, Int(index.usedBytes - index.protectedBytes), label: ("area", "other")),
-      ServiceGauge("http_connections", "Open HTTP connections.", listener.openConnections),
+      ServiceGauge("http_connections", "Open HTTP connections.", loops.connections),
     ]
   }
+}
+
+extension [MediaServing.Figures] {
+  fileprivate var served: ServedCounts { map(\.served).reduce(ServedCounts(), +) }
+  fileprivate var connections: Int { map(\.connections).reduce(0, +) }
 }

@@ -55,6 +55,9 @@ extension ConfigurationFormat {
         name: "outage_grace_s", kind: .integer(\.edge.settings.outageGraceSeconds, 0...86_400),
         comment: "For how many seconds an expired media pass is honoured while no node can be reached."),
       ConfigurationKey(
+        name: "loops", kind: .integer(\.edge.settings.loops, 0...256),
+        comment: "How many event loops serve connections, each on a thread. 0: one for each core, up to 32."),
+      ConfigurationKey(
         section: "limits", name: "connections", kind: .integer(\.edge.settings.maxConnections, 16...1_000_000),
         comment: "The most open connections."),
       ConfigurationKey(
@@ -91,6 +94,11 @@ extension ConfigurationFile {
 }
 
 public struct EdgeConfiguration {
+  /// Each loop gets an equal share of the connection limit, and small shares would fill unevenly.
+  private static let minConnectionsPerLoop = 128
+  /// The first loop fetches and checks chunks for all of them.
+  private static let maxDefaultLoops = 32
+
   public let settings: EdgeSettings
   public let key: EdgeKey
   public let cacheDirectory: String
@@ -106,6 +114,10 @@ public struct EdgeConfiguration {
     if let problem = Self.problem(with: file) { throw CommandFailure("\(path): \(problem)") }
     var settings = file.settings
     settings.nodes = settings.nodes.compactMap(EdgeRecord.origin)
+    if settings.loops == 0 {
+      let useful = settings.maxConnections / Self.minConnectionsPerLoop
+      settings.loops = max(1, min(MachineResources.current.cores, useful, Self.maxDefaultLoops))
+    }
     self.settings = settings
     let keyPath = absolute(file.keyFile)
     guard Files.exists(keyPath), !Files.isFolder(keyPath) else {

@@ -36,21 +36,25 @@ enum EdgeProcess {
     func client(threads: Int) -> CurlFetch {
       CurlFetch(loop: loop, threads: threads, tls: configuration.upstreamTLS, keepsConnections: true)
     }
+    let settings = try fitted(configuration.settings, log: log)
+    let threads = WorkerThreads(configuration, settings: settings)
     let world = try loop.makeWorld(
-      root: configuration.cacheDirectory, workerThreads: diskThreads, fetch: client(threads: 2), logger: log)
+      root: configuration.cacheDirectory, workerThreads: diskThreads, fetch: client(threads: 2), logger: log,
+      group: threads.group)
     let process = ProcessReader(clock: loop, folder: configuration.cacheDirectory)
     let edge = EdgeServer(
-      settings: try fitted(configuration.settings, log: log), key: configuration.key, world: world,
-      transfers: client(threads: transferThreads), log: log
+      settings: settings, key: configuration.key, world: world, transfers: client(threads: transferThreads), log: log
     ) { process.figures }
     stopOnSignals(edge, loop: loop, log: log)
-    ReloadSignal.handle(on: loop) { world.wire.reloadSecurity() }
+    ReloadSignal.handle(on: loop) { edge.reloadSecurity() }
     var status: Int32 = 0
     world.spawner.spawn {
       do {
         try await edge.loadCache()
         for (endpoint, security) in configuration.listeners { try edge.listener.listen(endpoint, security) }
         try edge.adminListener.listen(configuration.admin)
+        edge.lead(threads.loops, wake: loop.waker)
+        try threads.start()
         edge.start()
         log.info("serving", ["at": configuration.listeners.map(\.endpoint.description).joined(separator: " ")])
       } catch {
@@ -60,16 +64,19 @@ enum EdgeProcess {
       }
     }
     loop.run()
+    edge.endWorkers()
+    threads.group.joinThreads()
     return status
   }
 
   private static func fitted(_ settings: EdgeSettings, log: Logger) throws -> EdgeSettings {
     // A connection may hold a few chunks open that the cache has closed.
     let perConnection = 4
-    let wanted = settings.maxConnections * perConnection + EdgeServer.otherDescriptors
+    let others = EdgeServer.otherDescriptors(loops: settings.loops)
+    let wanted = settings.maxConnections * perConnection + others
     guard let allowed = OpenFiles.raiseLimit(to: wanted), allowed < wanted else { return settings }
     var fitted = settings
-    fitted.maxConnections = (allowed - EdgeServer.otherDescriptors) / perConnection
+    fitted.maxConnections = (allowed - others) / perConnection
     guard fitted.maxConnections >= 16 else {
       throw CommandFailure("the open file limit is \(allowed), and this edge needs \(wanted): raise ulimit -Hn")
     }

@@ -54,15 +54,17 @@ final class LocalDisk: Disk {
       case .create: O_RDWR | O_CREAT | O_EXCL
       case .write: O_RDWR | O_CREAT
       }
-    let opened: DiskCompletion<LocalFile.Opened> = { [loop, workers] result in
-      completion(result.map { LocalFile(path: path, $0, loop: loop, workers: workers) })
-    }
+    let opened: DiskCompletion<LocalFile.Opened> = { [self] result in completion(result.map { file(path, $0) }) }
     run(path, opened) { absolute throws(SystemFailure) in
       let descriptor = try Files.open(absolute, flags | O_NOFOLLOW)
       guard let status = try Files.status(absolute) else { throw SystemFailure("open", ENOENT) }
       if status.isDirectory { throw SystemFailure("open", EISDIR) }
       return LocalFile.Opened(descriptor: descriptor, sizeBytes: status.sizeBytes)
     }
+  }
+
+  func file(_ path: String, _ opened: LocalFile.Opened) -> LocalFile {
+    LocalFile(path: path, opened, loop: loop, workers: workers)
   }
 
   public func rename(_ source: String, to target: String, completion: @escaping DiskCompletion<Void>) {

@@ -17,7 +17,7 @@ import World
   }
 
   /// What tells that a file has changed, without reading it.
-  private struct Stamp: Equatable {
+  struct Stamp: Equatable, Sendable {
     var inode: UInt64 = 0
     var sizeBytes: Int64 = -1
     var modified: (seconds: Int, nanoseconds: Int) = (0, 0)
@@ -31,11 +31,14 @@ import World
   private(set) var pointer: OpaquePointer
   /// As the files were when they were last read, whether they could be used or not.
   private var stamps: [Stamp]
+  private let ticketKeys: TicketKeys?
 
-  init(_ settings: TLSSettings) throws(Failure) {
+  init(_ settings: TLSSettings, ticketKeys: TicketKeys? = nil) throws(Failure) {
     self.settings = settings
+    self.ticketKeys = ticketKeys
     stamps = Self.stamps(settings)
     unsafe pointer = try Self.load(settings)
+    unsafe ticketKeys?.share(with: pointer, loadedFrom: stamps)
   }
 
   deinit { unsafe SSL_CTX_free(pointer) }
@@ -49,6 +52,7 @@ import World
     let fresh = unsafe try Self.load(settings)
     unsafe SSL_CTX_free(pointer)
     unsafe pointer = fresh
+    unsafe ticketKeys?.share(with: pointer, loadedFrom: stamps)
     return true
   }
 
@@ -130,11 +134,13 @@ final class TLSContexts {
   var handshakeTimeout = Duration.seconds(10)
   private let loop: Loop
   private let logger: Logger
+  private let ticketKeys: TicketKeys?
   private var contexts: [TLSSettings: TLSContext] = [:]
   private var looking: RepeatingTimer?
   private var warnings = LineBound()
 
-  init(loop: Loop, logger: Logger) {
+  init(loop: Loop, logger: Logger, ticketKeys: TicketKeys? = nil) {
+    self.ticketKeys = ticketKeys
     self.loop = loop
     self.logger = logger
   }
@@ -142,7 +148,7 @@ final class TLSContexts {
   func context(_ settings: TLSSettings) throws(WireFailure) -> TLSContext {
     if let context = contexts[settings] { return context }
     do throws(TLSContext.Failure) {
-      let context = try TLSContext(settings)
+      let context = try TLSContext(settings, ticketKeys: ticketKeys)
       contexts[settings] = context
       say("loaded a certificate", context)
       if looking == nil { looking = loop.every(Self.lookInterval) { [weak self] in self?.reload() } }

@@ -4,7 +4,6 @@
 // are blocked, so that the loop's thread gets them.
 
 import Base
-import CCrash
 import Glibc
 import Synchronization
 import World
@@ -98,26 +97,7 @@ public final class Threads: Workers {
   }
 
   private func startThread() -> Bool {
-    var thread = pthread_t()
-    let argument = unsafe Unmanaged.passRetained(self)
-    var blocked = sigset_t()
-    var before = sigset_t()
-    unsafe sigfillset(&blocked)
-    unsafe pthread_sigmask(SIG_SETMASK, &blocked, &before)
-    let result = unsafe pthread_create(
-      &thread, nil,
-      { argument in
-        crash_prepare_thread()
-        if let argument = unsafe argument {
-          unsafe Unmanaged<ThreadPool>.fromOpaque(argument).takeRetainedValue().work()
-        }
-        return nil
-      }, argument.toOpaque())
-    unsafe pthread_sigmask(SIG_SETMASK, &before, nil)
-    if result != 0 {
-      unsafe argument.release()
-      return false
-    }
+    guard let thread = startQuietThread({ [self] in work() }) else { return false }
     threads.append(thread)
     return true
   }

@@ -18,15 +18,19 @@ public final class Wires: Wire {
 
   private let loop: Loop
   private let logger: Logger
+  private let group: LoopGroup?
   let contexts: TLSContexts
   let resolver: Resolver
 
-  /// - Parameter logger: told of certificates in use and of handshakes that failed.
-  public init(loop: Loop, logger: Logger = .silent) {
+  /// - Parameters:
+  ///   - logger: told of certificates in use and of handshakes that failed.
+  ///   - group: the loops with which this one shares its ports.
+  public init(loop: Loop, logger: Logger = .silent, group: LoopGroup? = nil) {
     self.loop = loop
     self.logger = logger
+    self.group = group
     resolver = Resolver(loop: loop)
-    contexts = TLSContexts(loop: loop, logger: logger)
+    contexts = TLSContexts(loop: loop, logger: logger, ticketKeys: group?.ticketKeys)
   }
 
   public func listen(
@@ -69,11 +73,14 @@ public final class Wires: Wire {
     else {
       throw .unresolved(endpoint.host)
     }
+    let acceptor = ProxyAcceptor(proxies: proxies, logger: logger, next: accept)
+    if let group, group.isOpen(endpoint, byAnotherThan: loop) {
+      return GroupListener(loop: loop, group: group, local: endpoint, accept: acceptor.accept)
+    }
     let socket = unsafe cuv_listen(address, endpoint.port, Self.backlog)
     if socket < 0 { throw Self.listenFailure(-socket, Endpoint(address, endpoint.port)) }
     let local = Self.localAddress(of: socket) ?? endpoint
-    let acceptor = ProxyAcceptor(proxies: proxies, logger: logger, next: accept)
-    return try SocketListener(loop: loop, socket: socket, local: local, accept: acceptor.accept)
+    return try SocketListener(loop: loop, socket: socket, local: local, group: group, accept: acceptor.accept)
   }
 
   public func connect(to endpoint: Endpoint, handler: any StreamHandler, timeout: Duration) -> any ByteStream {
@@ -205,6 +212,7 @@ private final class FailedStream: ByteStream {
   let local: Endpoint
   private let loop: Loop
   private let socket: Int32
+  private let group: LoopGroup?
   private let accept: (SocketStream) -> (any StreamHandler)?
   private var poll: UnsafeMutablePointer<uv_poll_t>?
   /// Held back so that, when descriptors run out, waiting connections can be taken and closed: they would
@@ -212,8 +220,10 @@ private final class FailedStream: ByteStream {
   private var reserve: Int32
 
   init(
-    loop: Loop, socket: Int32, local: Endpoint, accept: @escaping (SocketStream) -> (any StreamHandler)?
+    loop: Loop, socket: Int32, local: Endpoint, group: LoopGroup?,
+    accept: @escaping (SocketStream) -> (any StreamHandler)?
   ) throws(WireFailure) {
+    self.group = group
     self.loop = loop
     self.socket = socket
     self.local = local
@@ -230,6 +240,7 @@ private final class FailedStream: ByteStream {
     unsafe uv_poll_start(poll, Int32(UV_READABLE.rawValue)) { handle, _, _ in
       unsafe Handle.owner(handle, as: SocketListener.self).acceptAll()
     }
+    group?.open(local, acceptor: loop)
     loop.adopt(self)
   }
 
@@ -247,15 +258,8 @@ private final class FailedStream: ByteStream {
         }
         return
       }
-      let stream = SocketStream(
-        loop: loop, socket: socket, peer: peer, local: Wires.localAddress(of: socket) ?? local, state: .open)
-      if let handler = accept(stream) {
-        loop.counters.accepted += 1
-        stream.start(handler)
-      } else {
-        loop.counters.refusedConnections += 1
-        stream.close()
-      }
+      let accepted = AcceptedSocket(number: socket, peer: peer)
+      if group?.deal(accepted, acceptedAt: local) != true { accepted.serve(on: loop, local: local, accept: accept) }
     }
   }
 
@@ -274,6 +278,7 @@ private final class FailedStream: ByteStream {
 
   func close() {
     guard let poll = unsafe poll else { return }
+    group?.close(local)
     unsafe self.poll = nil
     unsafe uv_poll_stop(poll)
     unsafe Handle.close(poll)

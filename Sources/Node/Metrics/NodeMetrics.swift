@@ -289,7 +289,7 @@ struct NodeMetrics {
       web.counters.refused)
     lines.counter(
       "http_connections_evicted_total", "Idle HTTP connections closed to make room for new ones.", web.counters.evicted)
-    lines.requests(web.dispatcher.counters)
+    lines.requests([web.dispatcher.counters])
     lines.gauges(running.flatMap(\.gauges))
   }
 }

@@ -129,15 +129,21 @@ extension MetricLines {
     for job in jobs { sample("background_job_failures_total", labels: ["name": job.name], "\(job.failures)") }
   }
 
-  public mutating func requests(_ counters: WebCounters) {
+  /// - Parameter parts: of listeners whose requests are added up.
+  public mutating func requests(_ parts: [WebCounters]) {
+    let counts = Dictionary(parts.flatMap { $0.byRoute.map { ($0.key, $0.value) } }, uniquingKeysWith: +)
+    var durations: [String: Distribution] = [:]
+    for (operation, distribution) in parts.flatMap(\.durations) {
+      durations[operation, default: Distribution()] += distribution
+    }
     family("http_requests_total", "counter", "HTTP requests by operation and status.")
-    let byRoute = counters.byRoute.sorted { ($0.key.operation, $0.key.status) < ($1.key.operation, $1.key.status) }
+    let byRoute = counts.sorted { ($0.key.operation, $0.key.status) < ($1.key.operation, $1.key.status) }
     for (key, count) in byRoute {
       sample("http_requests_total", labels: ["operation": key.operation, "status": "\(key.status)"], "\(count)")
     }
-    counter("http_answered_bytes_total", "Bytes of HTTP response bodies.", counters.answeredBytes)
+    counter("http_answered_bytes_total", "Bytes of HTTP response bodies.", parts.reduce(0) { $0 + $1.answeredBytes })
     family("http_request_duration_seconds", "histogram", "Time from request headers to response headers, by operation.")
-    for (operation, distribution) in counters.durations {
+    for (operation, distribution) in durations.sorted(by: { $0.key < $1.key }) {
       histogram("http_request_duration_seconds", ["operation": operation], distribution, isCoarse: true)
     }
   }

@@ -8,26 +8,26 @@ import World
 
 /// Loop-bound.
 public final class MediaGate {
-  private let expiries: URLExpiries
-  private let meters: StreamMeters
+  private let streams: any StreamAdmission
 
-  public init(authority: any StreamAuthority, world: World) {
-    expiries = URLExpiries(authority: authority, world: world)
-    meters = StreamMeters(authority: authority, world: world)
+  public init(streams: any StreamAdmission) { self.streams = streams }
+
+  public convenience init(authority: any StreamAuthority, world: World) {
+    self.init(streams: KnownStreams(authority: authority, world: world))
   }
 
   /// When the URL expires, as far as is known without waiting; seconds since 1970. 0 for a metered stream.
   public func knownEnd(of grant: MediaAddresses.Grant, passEndsAt: Int64) -> Int64 {
-    grant.meteredUserID == nil ? expiries.knownEnd(of: grant.playback, passEndsAt: passEndsAt) : 0
+    grant.meteredUserID == nil ? streams.knownEnd(of: grant.playback, passEndsAt: passEndsAt) : 0
   }
 
   /// - Returns: when the URL expires. That is in the past if it is served only because of an outage.
   /// - Throws: 403; or 503 if the stream cannot be checked.
   public func admit(_ grant: MediaAddresses.Grant, passEndsAt: Int64) async throws(Problem) -> Int64 {
     guard let userID = grant.meteredUserID else {
-      return try await expiries.admit(grant.playback, passEndsAt: passEndsAt)
+      return try await streams.admit(grant.playback, passEndsAt: passEndsAt)
     }
-    return try await meters.spend(StreamCheck(streamID: grant.playback, meteredUserID: userID))
+    return try await streams.spend(StreamCheck(streamID: grant.playback, meteredUserID: userID))
   }
 
   /// Charges a response to its stream, if that is metered.
@@ -52,7 +52,7 @@ public final class MediaGate {
         charged.append(part)
       }
     }
-    _ = try await meters.spend(cost)
+    _ = try await streams.spend(cost)
     return charged
   }
 }

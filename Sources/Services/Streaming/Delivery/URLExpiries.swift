@@ -37,8 +37,9 @@ final class URLExpiries {
 
   func knownEnd(of stream: UUID, passEndsAt: Int64) -> Int64 {
     let now = authority.nowSeconds
+    let isFresh = KnownStreams.isFresh(passEndsAt: passEndsAt, nowSeconds: now, passSeconds: authority.passSeconds)
+    if isFresh || stream == MediaAddresses.fillPlayback { return passEndsAt }
     let margin = authority.passSeconds / 2
-    if now + margin < passEndsAt || stream == MediaAddresses.fillPlayback { return passEndsAt }
     var expiry = expiries.get(stream) ?? Expiry()
     let end = max(passEndsAt, expiry.endsAt)
     if now + margin >= end, now < end, now >= expiry.nextLookupAt {
