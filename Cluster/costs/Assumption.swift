@@ -48,7 +48,7 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .signOuts: ("1", 0...100, "% of subscribers who sign a device out on a given day")
     case .streamsPerConnection: ("100", 1...1e6, "streams that share a load balancer's connection; 1 without one")
     case .nodeConnections: ("1024", 1...1e6, "HTTP connections per node (limits.http_connections)")
-    case .edgeNetwork: ("10G", 1e6...1e15, "bits per second that an edge, which uses one core, serves")
+    case .edgeNetwork: ("40G", 1e6...1e15, "bits per second that an edge machine serves")
     case .nodes: ("0", 0...1e6, "nodes per datacenter, at least")
     }
   }

@@ -34,8 +34,6 @@ public struct ClusterSize {
 
   private static let copies = 3.0
   private static let eventDays = 7.0
-  private static let steeringSeconds = 10.0
-  private static let accessTokenSeconds = 300.0
   /// A day's peak rate over its mean.
   private static let peakFactor = 3.0
   private static let maxMembers = 8_192.0
@@ -75,9 +73,7 @@ public struct ClusterSize {
     // With three nodes, one of a row's three replicas is always local.
     let bytesFactor = (1 - 1 / nodes) / (1 - 1 / Self.copies)
     var loads: [Load] = []
-    for (name, perSecond, writes) in rates(
-      hasHeartbeat: (try? costs.number("operations", "heartbeat", "cpu_us")) != nil)
-    {
+    for (name, perSecond, writes) in try rates(costs) {
       let served = perSecond / max(1, datacenters - 1)
       let worked = writes ? perSecond : served
       let grown = Growth.Work(rawValue: name).map { growth.cost(of: $0, nodes: nodes).cpuMicroseconds } ?? 0
@@ -96,8 +92,11 @@ public struct ClusterSize {
   private func percent(_ assumption: Assumption, of whole: Double) -> Double { whole * self[assumption] / 100 }
 
   /// A player sends a heartbeat each 20 s, with its position, and every third one with events.
-  /// - Parameter hasHeartbeat: false for costs of an older release, whose player used three routes.
-  private func rates(hasHeartbeat: Bool) -> [(name: String, perSecond: Double, writes: Bool)] {
+  private func rates(_ costs: Costs) throws(SizingFailure) -> [(name: String, perSecond: Double, writes: Bool)] {
+    // The player of an older release used three routes.
+    let hasHeartbeat = (try? costs.number("operations", "heartbeat", "cpu_us")) != nil
+    let steeringSeconds = try costs.interval("steering", inEarlierReleases: 10)
+    let refreshSeconds = try costs.interval("refresh", inEarlierReleases: 300)
     let intervals: [(name: String, seconds: Double)] =
       hasHeartbeat ? [("heartbeat", 20)] : [("position", 10), ("renewal", 20), ("events", 60)]
     let browsing = self[.subscribers] / 1e6 * self[.browsing]
@@ -107,8 +106,8 @@ public struct ClusterSize {
       ("home", home - cold, false), ("home_cold", cold, false), ("search", search, false),
       ("profiles", max(0, browsing - home - search), false), ("manifest", streams / self[.minutes] / 60, true),
     ] + intervals.map { ($0.name, streams / $0.seconds, true) } + [
-      ("steering", self[.edge] > 0 ? streams / Self.steeringSeconds : 0, false),
-      ("refresh", streams / Self.accessTokenSeconds, true),
+      ("steering", self[.edge] > 0 ? streams / steeringSeconds : 0, false),
+      ("refresh", streams / refreshSeconds, true),
     ]
   }
 

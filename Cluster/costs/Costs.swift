@@ -44,6 +44,11 @@ public struct Costs {
 
   private static func value(at path: [String], in json: JSON?) -> JSON? { path.reduce(json) { $0?[$1] } }
 
+  /// The seconds between two such requests of one stream.
+  func interval(_ operation: String, inEarlierReleases usual: Double) throws(SizingFailure) -> Double {
+    value(at: ["interval_s", operation]) == nil ? usual : max(1, try number("interval_s", operation))
+  }
+
   func number(_ path: String...) throws(SizingFailure) -> Double {
     let found = value(at: path)
     guard let number = found?.number, (0...1e12).contains(number) else {

@@ -46,10 +46,17 @@ import Testing
   }
 
   @Test func theLowestCeilingComesFirst() throws {
-    #expect(try size([.signOuts: "0.1"]).ceilings.map(\.name) == ["edges", "members", "sign_outs"])
+    #expect(
+      try size([.signOuts: "0.1", .edgeNetwork: "10G"]).ceilings.map(\.name) == ["edges", "members", "sign_outs"])
     #expect(try size([.signOuts: "0", .edge: "0"]).ceilings.map(\.name) == ["members"])
     let ceiling = try #require(try size([.signOuts: "10"]).ceilings.first)
     #expect(ceiling.name == "sign_outs" && Quantity.text(ceiling.subscribers) == "57.6M")
+  }
+
+  @Test func theBuiltInCostsHaveRareRefreshesAndNoCeilingBelow250Million() throws {
+    let size = try ClusterSize(Costs(Costs.builtIn), assuming: [:])
+    #expect(size.loads.suffix(2).map { Int($0.perSecond) } == [833_333, 6410])
+    #expect(size.ceilings.allSatisfy { $0.subscribers >= 250e6 })
   }
 
   @Test func costsOfAnEarlierReleaseAreCompletedWithTheBuiltInOnes() throws {
