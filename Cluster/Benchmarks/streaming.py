@@ -2,6 +2,7 @@
 
 `Tools/bench --streams` runs it. The two take turns, on two clusters with billing on. Requests are sent as fast
 as they are answered, or at `--rate`. The manifest and the first report are left out: they come once in a viewing.
+Token refreshes and steering requests are included, as often as each release needs them.
 """
 
 import argparse
@@ -9,6 +10,7 @@ import json
 import statistics
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -26,6 +28,9 @@ VIEWERS, TITLES = 2_000, 200
 # A stream's viewing history is written once in so many.
 MINUTES = 5
 FILM_MS = 6_000_000
+TOKEN_MINUTES = 5
+# For so long after that, a heartbeat with a lease may use the token.
+EXPIRED_TOKEN_MINUTES = 60
 Words = tuple[str, str, dict[str, Any] | None, str]
 
 
@@ -114,6 +119,62 @@ class Audience:
             self.send(self.heartbeat, self.keep_lease)
 
 
+class SignedInAudience(Audience):
+    """Devices with sessions. Their minutes pass faster than the clock's, so their tokens are aged by hand."""
+
+    def __init__(self, cluster: Cluster, titles: list[str], rate: int) -> None:
+        self.secret = (cluster.directory / "token-secret").read_bytes().strip()
+        people = viewers.make(cluster, ["US"] * VIEWERS)
+        session = (
+            "INSERT INTO marquee_strong.accounts (user_id, kind, id, device, turn, created_at, used_at)"
+            " VALUES (?, 'session', ?, 'TV', 0, toTimestamp(now()), toTimestamp(now()))"
+        )
+        viewers.insert((session, ([(one.id, one.id)] for one in people)))
+        for one in people:
+            one.token = self.token(one, "marquee", 86_400)
+        self.refresh_tokens = [self.token(one, "marquee-refresh", 86_400, jti="0") for one in people]
+        super().__init__(people, titles, cluster.nodes, rate)
+        self.play_with_heartbeats(20)
+        self.refresh_minutes = TOKEN_MINUTES + (EXPIRED_TOKEN_MINUTES if self.expire_tokens() else 0)
+        steering = request("GET", f"http://{address(1)}:8080/api/v1/steering")[2]
+        self.steering_seconds: int = json.loads(steering)["TTL"]
+
+    def token(self, viewer: viewers.Viewer, audience: str, seconds_left: int, **more: str) -> str:
+        now = int(time.time())
+        claims = {"sub": str(viewer.id), "sid": str(viewer.id), "aud": audience, "iat": now - 60}
+        return str(viewers.signed(claims | {"exp": now + seconds_left} | more, self.secret))
+
+    def expire_tokens(self) -> bool:
+        """Gives all devices expired tokens, if heartbeats take those."""
+        method, path, body, _ = self.heartbeat(0)
+        expired = self.token(self.people[0], "marquee", -1)
+        status, _, answer = request(method, f"http://{address(1)}:8080{path}", body, token=expired)
+        if status == 401:
+            return False
+        self.keep_lease(0, answer)
+        for one in self.people:
+            one.token = self.token(one, "marquee", -1)
+        return True
+
+    def play_minute(self) -> None:
+        self.play_with_heartbeats(60)
+        for _ in range(60 // self.steering_seconds):
+            self.send(lambda _: ("GET", "/api/v1/steering", None, ""))
+        due = range(self.seconds // 60 % self.refresh_minutes, len(self.people), self.refresh_minutes)
+
+        def keep(number: int, body: bytes) -> None:
+            answer = json.loads(body)
+            self.refresh_tokens[due[number]] = answer["refresh_token"]
+            if self.refresh_minutes == TOKEN_MINUTES:
+                self.people[due[number]].token = answer["access_token"]
+
+        def refresh(at: int) -> bytes:
+            return bytes(raw("POST", "/api/v1/sessions/refresh", {"refresh_token": self.refresh_tokens[at]}))
+
+        load = Load([(1 + at % self.nodes, refresh(at)) for at in due], self.rate, keep)
+        expect(not load.failed, f"{len(load.failed)} refreshes failed: {[why for _, why in load.failed[:1]]}")
+
+
 def publish_titles() -> list[str]:
     titles = [f"film-{number}" for number in range(TITLES)]
     # An encode has three copies in a datacenter.
@@ -136,13 +197,13 @@ def playing(directory: Path, binary: Path, network: str, nodes: int, rate: int) 
     def play_minute() -> float:
         harness.NETWORK = network
         before = cluster.cpu_seconds()
-        audience.play_with_heartbeats(60)
+        audience.play_minute()
         return float(cluster.cpu_seconds() - before) * 1e6 / VIEWERS
 
     try:
         cluster.up()
         cluster.marquee("schema", "apply", "--node", address(1), "--secret-file", directory / "token-secret")
-        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles(), nodes, rate)
+        audience = SignedInAudience(cluster, publish_titles(), rate)
         yield play_minute
     finally:
         harness.MARQUEE = binary

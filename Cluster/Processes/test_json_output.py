@@ -116,6 +116,7 @@ def branding(user: Recorder, directory: Path) -> None:
 def offline(user, directory):
     for line in ("sim scale --nodes 3 --viewers 1", "sim gossip --members 64", "sim ring --members 9 --replicas"):
         user.check(line)
+    assert user.check("sim streams --viewers 1 --minutes 1")["operations"] > 0
     for name, text in {
         "traces/one": "0 5\n10 5\n",
         "sizes/low": "100000\n100000\n",
@@ -181,6 +182,7 @@ def backing_up(user, target):
     user.check("backup create --to", target)
     for line in ("list", "verify", "prune", "restore --table marquee.profiles --as c"):
         user.check(f"backup {line} --from", target)
+    user.check("backup export --table marquee.profiles --from", target, "--to", target.with_name("export"))
     user.check("backup adopt", target)
     user.check("backup forget", target)
 

@@ -8,7 +8,6 @@ import Workloads
 public final class DatacenterRun {
   /// As `--workloads` has it. It runs alone.
   public static let name = "datacenters"
-  private static let oneWayNanoseconds: Int64 = 35_000_000
 
   private let cluster: SimulatedCluster
   private let client: SimulatedWorld
@@ -29,12 +28,7 @@ public final class DatacenterRun {
     report = RunReport(seed: seed, swarm: swarm)
     lostDatacenter = Int(seed % 3)
     if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
-    let datacenters = Dictionary(uniqueKeysWithValues: cluster.hosts.map { ($0.address, $0.datacenter) })
-    // Clients are near every datacenter, so that latencies are the cluster's own.
-    cluster.network.distance = { link in
-      guard let from = datacenters[link.from], let to = datacenters[link.to], from != to else { return 0 }
-      return Self.oneWayNanoseconds
-    }
+    cluster.separateDatacenters()
     client = SimulatedWorld(
       simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
     var options = WorkloadOptions(
@@ -71,5 +65,21 @@ public final class DatacenterRun {
       report.faults += 1
       for host in cluster.hosts where host.datacenter == lostDatacenter { host.losePower(tornTails: nil) }
     }
+  }
+}
+
+extension SimulatedCluster {
+  /// Puts round trips of 70 ms between the datacenters. Clients are near all of them, so that latencies are the
+  /// cluster's own.
+  /// - Returns: tells whether a link crosses between datacenters.
+  @discardableResult
+  func separateDatacenters() -> (SimulatedNetwork.Link) -> Bool {
+    let datacenters = Dictionary(uniqueKeysWithValues: hosts.map { ($0.address, $0.datacenter) })
+    func crosses(_ link: SimulatedNetwork.Link) -> Bool {
+      guard let from = datacenters[link.from], let to = datacenters[link.to] else { return false }
+      return from != to
+    }
+    network.distance = { crosses($0) ? 35_000_000 : 0 }
+    return crosses
   }
 }

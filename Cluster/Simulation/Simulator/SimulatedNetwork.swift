@@ -13,6 +13,8 @@ public final class SimulatedNetwork {
   var maxDelay: Int64 = 2_000_000
   /// A fixed addition to it, in nanoseconds.
   var distance: (Link) -> Int64 = { _ in 0 }
+  /// For measurements.
+  var onSend: ((Link, _ bytes: Int) -> Void)?
   /// Whether a paused process's kernel completes connections, so that requests wait in their sockets.
   var acceptsWhilePaused = false
   /// A further delay on slow links, nanoseconds at most.

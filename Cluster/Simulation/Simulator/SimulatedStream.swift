@@ -87,6 +87,7 @@ final class SimulatedStream: ByteStream {
     if output.count > Self.highWaterBytes { owner.schedule(after: 0) { [self] in handler?.drained() } }
     var bytes = output.take()[...]
     sentBytes += UInt64(bytes.count)
+    network.onSend?(link, bytes.count)
     while !bytes.isEmpty {
       // Most sends arrive whole; some in two pieces cut anywhere.
       let isCut = owner.simulation.random.oneIn(8)

@@ -1,4 +1,4 @@
-// `marquee sim scale`, `gossip` and `ring`: what grows with the size of a cluster.
+// `marquee sim scale`, `streams`, `gossip` and `ring`: what grows with the size of a cluster.
 
 import Base
 import CLI
@@ -19,6 +19,12 @@ extension Command {
           OptionRule(name: "--start-seconds", value: "S", help: "All viewers start within this time (default: 2)."),
           seed,
         ], notes: "Half of the viewers watch one title. All play for a minute.", simulateScale),
+      reporting(
+        ["sim", "streams"], "Counts what a minute of one stream costs three datacenters.",
+        options: [
+          OptionRule(name: "--viewers", value: "N", help: "Viewers for each of the nine nodes (default: 200)."),
+          OptionRule(name: "--minutes", value: "N", help: "How long is counted (default: 10)."), seed,
+        ], notes: "Token refreshes and steering are included. The idle cluster's work is not.", simulateStreams),
       reporting(
         ["sim", "gossip"], "Measures gossip's traffic, and how soon all members know of a failure.",
         options: [members, seed], notes: "3,000 members need about 3 GiB of memory.", simulateGossip),
@@ -57,6 +63,21 @@ extension Command {
         busiest node       \(rate(node?["operations"])) replica operations, \(rate(node?["bytes"])) internode bytes
         busiest partition  \(rate(partition?["operations"])) replica operations, in \(table)
       """
+  }
+
+  private static func simulateStreams(_ arguments: Arguments) throws -> CommandResult {
+    let run = StreamMinuteRun(
+      viewersPerNode: try arguments.integer("--viewers", in: 1...2_000, default: 200), seed: try seed(arguments))
+    let (figures, problems) = run.run(minutes: try arguments.integer("--minutes", in: 1...120, default: 10))
+    guard problems.isEmpty else { throw CommandFailure("the run has failed: \(problems[0])") }
+    func text(_ name: String) -> String { figures[name]?.text ?? "0" }
+    return CommandResult(
+      figures,
+      lines: [
+        "for each stream and minute:", "  \(text("operations")) replica operations",
+        "  \(text("bytes_between_datacenters")) bytes between datacenters",
+        "  \(text("refreshes")) token refreshes, \(text("steering_requests")) steering requests",
+      ])
   }
 
   private static func simulateGossip(_ arguments: Arguments) throws -> CommandResult {
