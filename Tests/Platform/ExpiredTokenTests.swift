@@ -91,6 +91,15 @@ import World
     #expect(position == ["80000"])
   }
 
+  @Test func aLastHeartbeatSavesThePositionAndFreesTheSlot() throws {
+    let (stream, lease) = try play()
+    let members = #""playback_session_id":"\#(stream)","lease":"\#(lease)","position_ms":7000,"is_last":true"#
+    #expect(bed.rows("SELECT kind FROM marquee_strong.accounts") == ["session", "stream"])
+    #expect(try ask("PUT /api/v1/playback/heartbeat", members, token: token(expiredFor: 600)).status == 200)
+    #expect(position == ["7000"])
+    #expect(bed.rows("SELECT kind FROM marquee_strong.accounts") == ["session"])
+  }
+
   @Test func anythingLessIsRefusedAndSavesNothing() throws {
     let (stream, lease) = try play()
     let old = token(expiredFor: 1)

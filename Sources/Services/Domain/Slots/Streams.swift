@@ -24,6 +24,7 @@ public protocol StreamSlots {
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
   /// Whether a node gave out this lease for the stream, and it has not ended.
   func isCurrent(lease: String, of id: UUID) -> Bool
+  func end(_ id: UUID, of userID: UUID) async throws
 }
 
 /// A stream that its account and plan allow.

@@ -24,6 +24,7 @@ private struct Heartbeat: APIObject {
   var streamID = UUID.blank
   var videoID = ""
   var lease: String?
+  var isLast: Bool?
   /// Only the schema needs them.
   var parts = partFields
 
@@ -32,6 +33,7 @@ private struct Heartbeat: APIObject {
     field("playback_session_id", &streamID, "From the manifest response.")
     field("video_id", &videoID) { try $0.identifier() }
     field("lease", &lease, "From the last response. It makes the renewal much cheaper.") { try $0.text(maxBytes: 128) }
+    field("is_last", &isLast, "Also ends the stream, so that a closing app needs one request and no token refresh.")
     var unread: JSON?
     for part in parts { field(part.name, &unread, part.note, kind: part.kind, format: part.format) }
   }
@@ -117,13 +119,20 @@ final class Heartbeats {
     try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
+    let answer = try await renewAndSave(heartbeat, request)
+    if heartbeat.isLast == true { try await streams.end(heartbeat.streamID, of: request.account.userID) }
+    return WebResponse(answer)
+  }
+
+  private func renewAndSave(_ heartbeat: Heartbeat, _ request: WebRequest) async throws -> HeartbeatAnswer {
+    let isLast = heartbeat.isLast == true
     if request.bearer?.isExpired == true {
       let renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease)
-      var answer = await saveParts(of: request)
+      var answer = await saveParts(of: request, isLast: isLast)
       answer.renewal = renewal
-      return WebResponse(answer)
+      return answer
     }
-    let saving = spawner.begin { await self.saveParts(of: request) }
+    let saving = spawner.begin { await self.saveParts(of: request, isLast: isLast) }
     let renewal: StreamRenewal
     do { renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) } catch {
       _ = await saving.result()
@@ -131,14 +140,14 @@ final class Heartbeats {
     }
     var answer = try await saving.result().get()
     answer.renewal = renewal
-    return WebResponse(answer)
+    return answer
   }
 
-  private func saveParts(of request: WebRequest) async -> HeartbeatAnswer {
+  private func saveParts(of request: WebRequest, isLast: Bool) async -> HeartbeatAnswer {
     var answer = HeartbeatAnswer()
     if request.json.optional("position_ms") != nil || request.json.optional("completed") != nil {
       do {
-        var report = PositionReport(isHeartbeat: true)
+        var report = PositionReport(isHeartbeat: !isLast)
         try report.read(request.json)
         _ = try await positions.store(report, for: request.profile, from: request.host)
       } catch { answer.positionProblem = Problem(error).json }

@@ -10,7 +10,7 @@ const MAX_REFRESHES = 3
 export const session = {id: null, user: null, token: null, profile: null}
 /** Tells this browser's other tabs that somebody else is there now. */
 const tabs = new BroadcastChannel("session")
-let renewing, renewAt = 0, tokens = 0
+let renewing, renewAt = 0, oldAt = 0, tokens = 0
 
 tabs.onmessage = ({data}) => {
   const isAffected = session.profile?.is_locked && data !== `lock ${profileID()}`
@@ -26,7 +26,7 @@ export function takeLock(answer, sparedID = "") {
 function takeToken(answer) {
   tokens++
   session.token = answer.access_token
-  renewAt = Date.now() + answer.expires_in * 800
+  renewAt = oldAt = Date.now() + answer.expires_in * 800
 }
 
 async function enter(path, body) {
@@ -89,6 +89,8 @@ async function refresh(tries) {
 export function renew() {
   return renewing ??= refresh(1).finally(() => renewing = null)
 }
+
+export const hasOldToken = () => Date.now() >= oldAt
 
 /** A token that is getting old is still good while the next cannot be had. */
 export function renewSoon() {

@@ -2,7 +2,7 @@
 import {ask, tellFor} from "../frame/api.js"
 import {every, keptInTab, pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
-import {isCurrentViewer, profileID} from "../frame/session.js"
+import {hasOldToken, isCurrentViewer, profileID} from "../frame/session.js"
 import {enqueue, flush, hasQueued, isQueued, unqueue} from "../offline/outbox.js"
 import {requestWithSchemes} from "./encryption-schemes.js"
 import {keySystems} from "./keys.js"
@@ -124,10 +124,13 @@ export class Playback {
     on("playing", () => this.note("start", {duration_ms: Math.round(performance.now() - began)}), {once: true})
     this.#watchQuality(engine, on)
     signal.addEventListener("abort", () => {
-      this.#report(engine)
       this.note("stop")
-      this.#tell()
-      this.#remember(this.#position(engine))
+      const [position, batch] = [this.#position(engine), this.#takeEvents()]
+      // A closing page cannot wait for a new token, which the other requests need.
+      if (hasOldToken() && this.#lease) this.#renew({...position, ...batch, is_last: true}).catch(() => {})
+      this.#report(engine)
+      this.#tell(batch)
+      this.#remember(position)
     })
   }
 
@@ -197,8 +200,7 @@ export class Playback {
     if (batch) this.#events = [...batch.events, ...this.#events].slice(-MAX_EVENTS)
   }
 
-  #tell() {
-    const batch = this.#takeEvents()
+  #tell(batch) {
     const video_id = this.manifest.episode?.episode_id ?? this.manifest.video_id
     if (batch) tellFor("POST", "/playback/events", {...this.#names, video_id, ...batch}).catch(() => {})
   }
