@@ -12,9 +12,9 @@ import World
 public final class EdgeServer {
   private static let maxKeyBytes: Int64 = 64 << 10
 
-  /// Besides those of its connections: open chunks, transfers and upstream connections.
+  /// Besides those of its connections: open chunks, transfers, upstream connections, and each loop's own.
   public static func otherDescriptors(loops: Int) -> Int {
-    ChunkStore.maxOpenChunks + 1024 + (loops - 1) * RemoteCache.maxOpenChunks
+    ChunkStore.maxOpenChunks + 1024 + (loops - 1) * 16
   }
 
   public var listener: HTTPListener { serving.listener }

@@ -24,7 +24,7 @@ final class RemoteCache: ChunkSource {
     let chunks: [LentChunk]
   }
 
-  static let maxOpenChunks = 256
+  private static let maxOpenChunks = 256
   private static let maxFiles = 1024
   private static let maxUses = 16_384
   /// This also ends the loans that the first loop has forgotten, and so cannot recall.
