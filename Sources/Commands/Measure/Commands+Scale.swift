@@ -24,7 +24,11 @@ extension Command {
         options: [
           OptionRule(name: "--viewers", value: "N", help: "Viewers for each of the nine nodes (default: 200)."),
           OptionRule(name: "--minutes", value: "N", help: "How long is counted (default: 10)."), seed,
-        ], notes: "Token refreshes and steering are included. The idle cluster's work is not.", simulateStreams),
+        ],
+        notes: """
+          Token refreshes and steering are included. The idle cluster's work is not. With fewer viewers or minutes
+          than the default, the figures come out too high.
+          """, simulateStreams),
       reporting(
         ["sim", "gossip"], "Measures gossip's traffic, and how soon all members know of a failure.",
         options: [members, seed], notes: "3,000 members need about 3 GiB of memory.", simulateGossip),

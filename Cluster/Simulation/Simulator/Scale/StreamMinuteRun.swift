@@ -47,7 +47,7 @@ public final class StreamMinuteRun {
     let playing = count(seconds: Double(60 * minutes))
     func share(_ count: Int, idle: Int = 0) -> JSON {
       let perStream = (Double(count) / Double(minutes) - Double(idle) * 60 / Self.idleSeconds) / Double(viewerCount)
-      return .number((perStream * 100).rounded() / 100)
+      return .number((max(perStream, 0) * 100).rounded() / 100)
     }
     let tables = playing.operations.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { table, count in
       JSON.object(["table": .string(table), "operations": share(count, idle: idle.operations[table] ?? 0)])
