@@ -24,8 +24,9 @@ def integer(value):
     return struct.pack(">i", value)
 
 
-def vector(*elements, dimensions=2):
-    return struct.pack(f">{dimensions}f", *elements, *[0] * (dimensions - len(elements)))
+def vector(element, dimensions=2):
+    """Vectors differ only near their end, so that a search of long ones takes far longer than reading its request."""
+    return struct.pack(f">{dimensions}f", *[0] * (dimensions - 2), element, 0)
 
 
 def create(replicas, dimensions=2):
