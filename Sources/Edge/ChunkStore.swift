@@ -165,11 +165,11 @@ final class ChunkStore {
     open.remove(chunk)
     keepInUse(file)
     let evicted = index.insert(chunk, of: file.published, sizeBytes: file.sizeBytes)
-    let isKept = index.contains(chunk)
     await delete(evicted)
-    guard isKept else { return try await createNameless() }
     await fileTurns.wait(for: file.key)
     defer { fileTurns.end(file.key) }
+    // Another chunk may have evicted it meanwhile. A later eviction waits for this turn, and so finds the file.
+    guard index.contains(chunk) else { return try await createNameless() }
     // Also for a known directory, which somebody may have deleted.
     try await world.disk.makeDirectories(CachedFile.directory(of: file.published))
     let checksumsPath = CachedFile.checksumsPath(of: file.published)

@@ -206,6 +206,19 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(bed.upstream.report.usedBytes == 6 * mebibyte && bed.upstream.report.fillState == .noSpace)
   }
 
+  @Test func aChunkThatIsEvictedBeforeItsFileExistsLeavesNoFile() throws {
+    let bed = try EdgeBed { $0.instructions.capacityBytes = Int64(5 * mebibyte) }
+    let files = (1...4).map { _ in bed.publish(bytes: 8 * mebibyte) }
+    for file in files { _ = try bed.get(bed.path(file), "Range: bytes=0-9") }
+    let requests = try files.flatMap { file in
+      try (0..<4).map { try bed.begin(bed.path(file), "Range: bytes=\(2 * $0 * mebibyte)-\(2 * $0 * mebibyte + 9)") }
+    }
+    bed.pass(seconds: 3)
+    #expect(requests.allSatisfy { $0.answer.isWhole })
+    let stored = bed.loop.disk.files.filter { $0.key.hasPrefix("cache/") && !$0.key.hasSuffix("checksums") }
+    #expect(stored.values.reduce(0) { $0 + $1.bytes.count } == bed.upstream.report.usedBytes)
+  }
+
   /// Whatever happens, a response is a prefix of the right bytes, and the cache stays within its capacity.
   @Test(arguments: 1...5) func noFaultYieldsAWrongByte(seed: Int) throws {
     var random = SeededGenerator(seed: UInt64(seed))
