@@ -100,6 +100,16 @@ import World
     #expect(bed.rows("SELECT kind FROM marquee_strong.accounts") == ["session"])
   }
 
+  @Test func aLastHeartbeatFreesTheSlotOfATitleThatWasTakenDown() throws {
+    let (stream, lease) = try play()
+    #expect(bed.error("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = 'film'") == "")
+    #expect(bed.error("UPDATE marquee_strong.take_down_version SET version = 7 WHERE id = 0") == "")
+    loop.pass(.seconds(2))
+    let members = #""playback_session_id":"\#(stream)","lease":"\#(lease)","is_last":true"#
+    #expect(try ask("PUT /api/v1/playback/heartbeat", members, token: token()).status == 403)
+    #expect(bed.rows("SELECT kind FROM marquee_strong.accounts") == ["session"])
+  }
+
   @Test func anythingLessIsRefusedAndSavesNothing() throws {
     let (stream, lease) = try play()
     let old = token(expiredFor: 1)

@@ -119,8 +119,14 @@ final class Heartbeats {
     try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
-    let answer = try await renewAndSave(heartbeat, request)
-    if heartbeat.isLast == true { try await streams.end(heartbeat.streamID, of: request.account.userID) }
+    guard heartbeat.isLast == true else { return WebResponse(try await renewAndSave(heartbeat, request)) }
+    let answer: HeartbeatAnswer
+    do { answer = try await renewAndSave(heartbeat, request) } catch {
+      // A stream that may not go on still holds its slot.
+      try? await streams.end(heartbeat.streamID, of: request.account.userID)
+      throw error
+    }
+    try await streams.end(heartbeat.streamID, of: request.account.userID)
     return WebResponse(answer)
   }
 
