@@ -135,7 +135,7 @@ public final class NodeServices {
   private func stopNow(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
     host.jobRunner.stop()
     for service in services { service.stop() }
-    var left = listeners.count
+    var left = listeners.count + 1
     var isDone = false
     let finish = {
       if !isDone {
@@ -144,14 +144,17 @@ public final class NodeServices {
       }
     }
     let timer = node.world.timers.schedule(after: Self.drainTimeout, finish)
-    for listener in listeners {
-      listener.stop { [node] in
-        left -= 1
-        if left == 0 {
-          node.world.timers.cancel(timer)
-          finish()
-        }
+    let finishOne = { [node] in
+      left -= 1
+      if left == 0 {
+        node.world.timers.cancel(timer)
+        finish()
       }
+    }
+    for listener in listeners { listener.stop(completion: finishOne) }
+    node.world.spawner.spawn { [services] in
+      for service in services { await service.flush() }
+      finishOne()
     }
   }
 }

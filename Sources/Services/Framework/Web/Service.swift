@@ -68,6 +68,8 @@ public protocol Service: AnyObject {
   func start()
   /// Requests under way end by themselves.
   func stop()
+  /// Writes what it has put off, after `stop`. The node waits a few seconds for it.
+  func flush() async
 }
 
 extension Service {
@@ -94,6 +96,7 @@ extension Service {
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {}
   public func start() {}
   public func stop() {}
+  public func flush() async {}
 }
 
 public struct ServiceFinding {

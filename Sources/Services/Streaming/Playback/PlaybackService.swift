@@ -71,6 +71,8 @@ public final class PlaybackService: Service {
     [BackgroundJob("close_sittings", every: .seconds(1)) { _ in try await self.positions.endSilentSittings() }]
   }
 
+  public func flush() async { await positions.replicateAll() }
+
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     try await history.data(about: person, before: milliseconds)
       + decisions.data(about: person, before: milliseconds) + preferences.data(about: person)

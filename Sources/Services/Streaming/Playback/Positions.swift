@@ -36,6 +36,7 @@ final class Positions {
   static let maxReportAgeMilliseconds: Int64 = 30 * 86_400_000
   /// Who comes back to a title after so long plays it once more.
   private static let newPlayMicroseconds: Int64 = 3_600_000_000
+  private static let replicationsAtOnce = 64
 
   let recorder: (any PlaybackRecorder)?
   let episodes: EpisodePositions
@@ -164,12 +165,20 @@ final class Positions {
     }
   }
 
+  func replicateAll() async {
+    _ = try? await world.spawner.map(sittings.removeUnreplicated(), atOnce: Self.replicationsAtOnce) { [self] in
+      try? await replicate($0)
+    }
+  }
+
+  private func replicate(_ sitting: Sitting) async throws {
+    _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
+  }
+
   /// Brings the history and other datacenters to where the bookmark is. If that fails, or the node dies first, the
   /// history stays behind, and other datacenters do until a repair.
   private func end(_ sitting: Sitting) async throws {
-    if sitting.replicatedAt != nil {
-      _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
-    }
+    if sitting.replicatedAt != nil { try await replicate(sitting) }
     guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
     try await write(sitting, isNewest: false)
   }

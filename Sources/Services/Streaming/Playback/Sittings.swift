@@ -26,6 +26,16 @@ struct Sittings {
     beating.remove(key)
   }
 
+  /// Forgets those whose positions come with heartbeats.
+  /// - Returns: the ones that other datacenters are behind on, those that may have fallen silent first.
+  mutating func removeUnreplicated() -> [Sitting] {
+    var found: [Sitting] = []
+    while let (_, sitting) = beating.removeOldest() {
+      if sitting.replicatedAt != nil { found.append(sitting) }
+    }
+    return found
+  }
+
   mutating func removeSilent(at now: Instant) -> Sitting? {
     if reporting.oldestValue?.isSilent(at: now) == true { return reporting.removeOldest()?.1 }
     return beating.oldestValue?.isSilent(at: now) == true ? beating.removeOldest()?.1 : nil
