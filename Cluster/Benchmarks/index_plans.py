@@ -4,6 +4,7 @@ beside the last release. `Tools/bench --peers --index-plans` runs it."""
 import argparse
 import heapq
 import math
+import itertools
 import random
 import statistics
 import struct
@@ -32,8 +33,8 @@ RECALL_QUERIES = 20
 CASSANDRA_BASE = 100
 PAIRS = 3
 ROUND_SECONDS = 1.5
-WRITES = 40_000
-WRITE_PAIRS = 7
+WRITES = 200_000
+WRITE_PAIRS = 11
 # A film's value in each of these columns is its ID modulo the number.
 FILTERS = {"half": 2, "tenth": 10, "thousandth": 1_000}
 SCHEMA = [
@@ -207,10 +208,10 @@ def compare_writes(directory: Path) -> list[Bar]:
     with ExitStack() as stack:
         sides = [stack.enter_context(running(directory, binary, network)) for network, binary in binaries.items()]
         for name, text in {"one index": ADD_ORDER, "a vector and three indexes": ADD_FILM}.items():
-            values = (tables[text] * 2)[:WRITES]
+            values = list(itertools.islice(itertools.cycle(tables[text]), WRITES))
             rounds = paired(sides, WRITE_PAIRS, lambda side, text=text, values=values: side.write_us(text, values))
             expect(all(old > 0 for _, old in rounds), "the writes were too few to measure")
-            print(f"a write with {name}, CPU µs: " + ", ".join(f"{a:.0f} against {b:.0f}" for a, b in rounds))
+            print(f"a write with {name}, CPU µs: " + ", ".join(f"{a:.1f} against {b:.1f}" for a, b in rounds))
             ratio = statistics.median(a / b for a, b in rounds)
             bars.append(Bar(f"a write with {name}, over the last release's", ratio, 1.1))
     return bars
