@@ -28,14 +28,10 @@ def load_one_node(directory: Path, peers: str) -> None:
 
 
 def load_three_nodes(directory: Path, peers: str) -> None:
-    with last_release.running(
-        directory / "quorum", peers, harness.MARQUEE, NETWORK
-    ) as side:
+    with last_release.running(directory / "quorum", peers, harness.MARQUEE, NETWORK) as side:
         for script, function, operations in last_release.WORKLOADS.values():
             side.cpu_seconds(script, function, 0, operations // 5)
-    with streaming.playing(
-        directory / "streams", harness.MARQUEE, NETWORK, nodes=3, rate=0
-    ) as streams:
+    with streaming.playing(directory / "streams", harness.MARQUEE, NETWORK, nodes=3, rate=0) as streams:
         for _ in range(STREAM_MINUTES):
             streams.minute_us()
 

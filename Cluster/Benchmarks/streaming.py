@@ -51,12 +51,7 @@ class LargeCluster(Cluster):
             self._configure(node)
             folder = self.directory / f"node-{node}"
             with (folder / "node.log").open("w") as log:
-                command = [
-                    str(harness.MARQUEE),
-                    "serve",
-                    "--config",
-                    str(folder / "marquee.yaml"),
-                ]
+                command = [str(harness.MARQUEE), "serve", "--config", str(folder / "marquee.yaml")]
                 self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
             (folder / "pid").write_text(str(self.processes[-1].pid))
             self.nodes = node
@@ -64,9 +59,7 @@ class LargeCluster(Cluster):
 
     def is_ready(self, node: int) -> bool:
         with suppress(OSError):
-            return bool(
-                request("GET", f"http://{address(node)}:10000/health")[0] == 200
-            )
+            return bool(request("GET", f"http://{address(node)}:10000/health")[0] == 200)
         return False
 
     def down(self) -> None:
@@ -79,13 +72,7 @@ class LargeCluster(Cluster):
 class Audience:
     """Viewers who have each begun a stream, and keep to one node."""
 
-    def __init__(
-        self,
-        people: list[viewers.Viewer],
-        titles: list[str],
-        nodes: int = 3,
-        rate: int = 0,
-    ) -> None:
+    def __init__(self, people: list[viewers.Viewer], titles: list[str], nodes: int = 3, rate: int = 0) -> None:
         self.rate = rate
         self.nodes = nodes
         self.people = people
@@ -93,27 +80,11 @@ class Audience:
         self.streams: dict[int, str] = {}
         self.leases: dict[int, str] = {}
         self.seconds = 0
-        self.send(
-            self.manifest,
-            lambda at, body: self.streams.update(
-                {at: json.loads(body)["playback_session_id"]}
-            ),
-        )
+        self.send(self.manifest, lambda at, body: self.streams.update({at: json.loads(body)["playback_session_id"]}))
 
-    def send(
-        self,
-        words: Callable[[int], Words],
-        answered: Callable[[int, bytes], None] | None = None,
-    ) -> None:
-        load = Load(
-            [(1 + at % self.nodes, raw(*words(at))) for at in range(len(self.people))],
-            self.rate,
-            answered,
-        )
-        expect(
-            not load.failed,
-            f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}",
-        )
+    def send(self, words: Callable[[int], Words], answered: Callable[[int, bytes], None] | None = None) -> None:
+        load = Load([(1 + at % self.nodes, raw(*words(at))) for at in range(len(self.people))], self.rate, answered)
+        expect(not load.failed, f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}")
 
     def words(self, at: int, method: str, path: str, body: dict[str, Any]) -> Words:
         words: Words = self.people[at].words(method, path, body)
@@ -127,32 +98,20 @@ class Audience:
         return self.words(at, "POST", "playback/manifest", body)
 
     def position(self, at: int) -> dict[str, Any]:
-        return {
-            "video_id": self.title(at),
-            "playback_session_id": self.streams[at],
-            "position_ms": self.seconds * 1000,
-        }
+        return {"video_id": self.title(at), "playback_session_id": self.streams[at], "position_ms": self.seconds * 1000}
 
     def events(self, at: int) -> dict[str, Any]:
-        batch: dict[str, Any] = viewers.events(self.title(at), "heartbeat") | {
-            "playback_session_id": self.streams[at]
-        }
+        batch: dict[str, Any] = viewers.events(self.title(at), "heartbeat") | {"playback_session_id": self.streams[at]}
         batch["events"][0]["sequence"] = self.seconds
         return batch
 
     def heartbeat(self, at: int) -> Words:
-        body = (
-            self.position(at)
-            | {"lease": self.leases.get(at)}
-            | (self.events(at) if self.seconds % 60 == 0 else {})
-        )
+        body = self.position(at) | {"lease": self.leases.get(at)} | (self.events(at) if self.seconds % 60 == 0 else {})
         return self.words(at, "PUT", "playback/heartbeat", body)
 
     def keep_lease(self, at: int, body: bytes) -> None:
         answer = json.loads(body)
-        expect(
-            "position_problem" not in answer and "events_problem" not in answer, answer
-        )
+        expect("position_problem" not in answer and "events_problem" not in answer, answer)
         self.leases[at] = answer["lease"]
 
     def play_with_heartbeats(self, seconds: int) -> None:
@@ -174,38 +133,23 @@ class SignedInAudience(Audience):
         viewers.insert((session, ([(one.id, one.id)] for one in people)))
         for one in people:
             one.token = self.token(one, "marquee", 86_400)
-        self.refresh_tokens = [
-            self.token(one, "marquee-refresh", 86_400, jti="0") for one in people
-        ]
+        self.refresh_tokens = [self.token(one, "marquee-refresh", 86_400, jti="0") for one in people]
         super().__init__(people, titles, cluster.nodes, rate)
         self.play_with_heartbeats(20)
-        self.refresh_minutes = TOKEN_MINUTES + (
-            EXPIRED_TOKEN_MINUTES if self.expire_tokens() else 0
-        )
+        self.refresh_minutes = TOKEN_MINUTES + (EXPIRED_TOKEN_MINUTES if self.expire_tokens() else 0)
         steering = request("GET", f"http://{address(1)}:8080/api/v1/steering")[2]
         self.steering_seconds: int = json.loads(steering)["TTL"]
 
-    def token(
-        self, viewer: viewers.Viewer, audience: str, seconds_left: int, **more: str
-    ) -> str:
+    def token(self, viewer: viewers.Viewer, audience: str, seconds_left: int, **more: str) -> str:
         now = int(time.time())
-        claims = {
-            "sub": str(viewer.id),
-            "sid": str(viewer.id),
-            "aud": audience,
-            "iat": now - 60,
-        }
-        return str(
-            viewers.signed(claims | {"exp": now + seconds_left} | more, self.secret)
-        )
+        claims = {"sub": str(viewer.id), "sid": str(viewer.id), "aud": audience, "iat": now - 60}
+        return str(viewers.signed(claims | {"exp": now + seconds_left} | more, self.secret))
 
     def expire_tokens(self) -> bool:
         """Gives all devices expired tokens, if heartbeats take those."""
         method, path, body, _ = self.heartbeat(0)
         expired = self.token(self.people[0], "marquee", -1)
-        status, _, answer = request(
-            method, f"http://{address(1)}:8080{path}", body, token=expired
-        )
+        status, _, answer = request(method, f"http://{address(1)}:8080{path}", body, token=expired)
         if status == 401:
             return False
         self.keep_lease(0, answer)
@@ -217,11 +161,7 @@ class SignedInAudience(Audience):
         self.play_with_heartbeats(60)
         for _ in range(60 // self.steering_seconds):
             self.send(lambda _: ("GET", "/api/v1/steering", None, ""))
-        due = range(
-            self.seconds // 60 % self.refresh_minutes,
-            len(self.people),
-            self.refresh_minutes,
-        )
+        due = range(self.seconds // 60 % self.refresh_minutes, len(self.people), self.refresh_minutes)
 
         def keep(number: int, body: bytes) -> None:
             answer = json.loads(body)
@@ -230,30 +170,16 @@ class SignedInAudience(Audience):
                 self.people[due[number]].token = answer["access_token"]
 
         def refresh(at: int) -> bytes:
-            return bytes(
-                raw(
-                    "POST",
-                    "/api/v1/sessions/refresh",
-                    {"refresh_token": self.refresh_tokens[at]},
-                )
-            )
+            return bytes(raw("POST", "/api/v1/sessions/refresh", {"refresh_token": self.refresh_tokens[at]}))
 
         load = Load([(1 + at % self.nodes, refresh(at)) for at in due], self.rate, keep)
-        expect(
-            not load.failed,
-            f"{len(load.failed)} refreshes failed: {[why for _, why in load.failed[:1]]}",
-        )
+        expect(not load.failed, f"{len(load.failed)} refreshes failed: {[why for _, why in load.failed[:1]]}")
 
 
 def publish_titles() -> list[str]:
     titles = [f"film-{number}" for number in range(TITLES)]
     # An encode has three copies in a datacenter.
-    hosts = {
-        node["host_id"]
-        for node in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])[
-            "nodes"
-        ][:3]
-    }
+    hosts = {node["host_id"] for node in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"][:3]}
     statement = (
         "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
         " VALUES (?, 'm.mpd', 'm.m3u8', ?, ?)"
@@ -277,25 +203,14 @@ class Streams:
 
 
 @contextmanager
-def playing(
-    directory: Path, binary: Path, network: str, nodes: int, rate: int
-) -> Iterator[Streams]:
+def playing(directory: Path, binary: Path, network: str, nodes: int, rate: int) -> Iterator[Streams]:
     harness.MARQUEE = binary
     harness.NETWORK = network
     cluster = LargeCluster(directory, nodes, "billing: {provider: test}\n")
     try:
         cluster.up()
-        cluster.marquee(
-            "schema",
-            "apply",
-            "--node",
-            address(1),
-            "--secret-file",
-            directory / "token-secret",
-        )
-        yield Streams(
-            cluster, network, SignedInAudience(cluster, publish_titles(), rate)
-        )
+        cluster.marquee("schema", "apply", "--node", address(1), "--secret-file", directory / "token-secret")
+        yield Streams(cluster, network, SignedInAudience(cluster, publish_titles(), rate))
     finally:
         harness.MARQUEE = binary
         cluster.down()
@@ -305,46 +220,25 @@ def measure(directory: Path, nodes: int, pairs: int, rate: int) -> Bar:
     last_release = releases.last_binary()
     ratios = []
     with (
-        playing(
-            directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes, rate
-        ) as current,
-        playing(
-            directory / f"old-{nodes}", last_release, "127.0.2", nodes, rate
-        ) as released,
+        playing(directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes, rate) as current,
+        playing(directory / f"old-{nodes}", last_release, "127.0.2", nodes, rate) as released,
     ):
         for warm in (current, released) * 2:
             warm.minute_us()
         for _ in range(pairs):
-            minutes = [
-                (current.minute_us(), released.minute_us()) for _ in range(MINUTES)
-            ]
+            minutes = [(current.minute_us(), released.minute_us()) for _ in range(MINUTES)]
             new, old = map(statistics.mean, zip(*minutes, strict=True))
-            print(
-                f"a stream-minute on {nodes} nodes: {new:.0f} CPU µs, {old:.0f} in the last release",
-                flush=True,
-            )
+            print(f"a stream-minute on {nodes} nodes: {new:.0f} CPU µs, {old:.0f} in the last release", flush=True)
             ratios.append(new / old)
     limit = max_release_ratio(0.5)
-    return Bar(
-        f"CPU per stream-minute on {nodes} nodes, over the last release's",
-        statistics.median(ratios),
-        limit,
-    )
+    return Bar(f"CPU per stream-minute on {nodes} nodes, over the last release's", statistics.median(ratios), limit)
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--pairs", type=int, default=5)
     parser.add_argument("--nodes", type=int, nargs="+", default=[3, 12])
-    parser.add_argument(
-        "--rate", type=int, default=0, help="heartbeats a second, over all nodes"
-    )
+    parser.add_argument("--rate", type=int, default=0, help="heartbeats a second, over all nodes")
     arguments = parser.parse_args()
     settings = (arguments.pairs, arguments.rate)
-    sys.exit(
-        run_benchmark(
-            lambda folder: [
-                measure(folder, nodes, *settings) for nodes in arguments.nodes
-            ]
-        )
-    )
+    sys.exit(run_benchmark(lambda folder: [measure(folder, nodes, *settings) for nodes in arguments.nodes]))
