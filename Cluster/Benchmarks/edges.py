@@ -138,7 +138,7 @@ def released_edge(edges: fleet.Fleet, path: str) -> Iterator[int]:
     edges.reconfigure("edge-2", https_port=PORTS["https"], **files)
     edges.cluster.stop("edge-2")
     configuration = edges.cluster.directory / "edge-2" / "edge.yaml"
-    configuration.write_text(re.sub(r"(?m)^loops:.*$", "", configuration.read_text()))
+    configuration.write_text(re.sub(r"(?m)^ *(loops|access_log):.*$", "", configuration.read_text()))
     url = f"http://{fleet.edge_address('edge-2')}:{fleet.PORT}{path}"
 
     def has_file() -> bool:
