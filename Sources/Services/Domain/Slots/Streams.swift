@@ -21,7 +21,8 @@ public protocol StreamSlots {
   /// Starts the reads of `begin`.
   func readAhead(_ userID: UUID) -> AccountReadAhead?
   func begin(_ stream: PlayingStream, of userID: UUID, limit: Int, readAhead: AccountReadAhead?) async throws
-  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
+  func renew(_ id: UUID, of account: Account, lease: String?, whenKnown: () -> Void) async throws
+    -> StreamRenewal
   /// Whether a node gave out this lease for the stream, and it has not ended.
   func isCurrent(lease: String, of id: UUID) -> Bool
   func end(_ id: UUID, of userID: UUID) async throws
@@ -158,11 +159,16 @@ public final class Streams: StreamSlots {
   }
 
   /// Renews a stream's slot and its media URLs.
-  /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
+  /// - Parameters:
+  ///   - lease: from the last renewal. With one that has not ended, no consensus round is needed.
+  ///   - whenKnown: is called before the lease is written, if the node knows without a read that this device is signed
+  ///     in and has the stream. Writes that it starts share their packets with that one.
   /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
-  public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
+  public func renew(_ id: UUID, of account: Account, lease: String?, whenKnown: () -> Void = {}) async throws
+    -> StreamRenewal
+  {
     try await grace.run {
-      do { return try await renewAtQuorum(id, of: account, lease: lease) } catch StreamRefusal.ended {
+      do { return try await renewAtQuorum(id, of: account, lease: lease, whenKnown) } catch StreamRefusal.ended {
         let isUnconfirmed = await provisional.isUnconfirmed(id, of: account.userID, lease: lease)
         throw isUnconfirmed ? StreamRefusal.unconfirmed : StreamRefusal.ended
       }
@@ -188,11 +194,15 @@ public final class Streams: StreamSlots {
     return renewed
   }
 
-  private func renewAtQuorum(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
+  private func renewAtQuorum(_ id: UUID, of account: Account, lease: String?, _ whenKnown: () -> Void) async throws
+    -> StreamRenewal
+  {
     let beganAt = clock.wallSeconds
     let watch = try await watched.watch(of: id, userID: account.userID, lease: lease)
+    let known = watch?.checked?.stream.sessionID == account.sessionID ? watch?.checked : nil
+    if known != nil { whenKnown() }
     let checked: CheckedStream
-    if let known = watch?.checked, known.stream.sessionID == account.sessionID, let extended = try await extend(known) {
+    if let known, let extended = try await extend(known) {
       checked = extended
     } else {
       checked = try await readAndExtend(id, of: account.userID, sessionID: account.sessionID, lease: lease)

@@ -4,7 +4,7 @@
 // player may go on.
 //
 // A current lease lets an access token serve for heartbeats after it has expired, which saves most token refreshes.
-// The renewal then comes first, because only it finds out whether the device is still signed in.
+// The other parts then wait until the renewal has found that the device is still signed in.
 
 import Base
 import Slots
@@ -131,20 +131,18 @@ final class Heartbeats {
   }
 
   private func renewAndSave(_ heartbeat: Heartbeat, _ request: WebRequest) async throws -> HeartbeatAnswer {
-    let isLast = heartbeat.isLast == true
-    if request.bearer?.isExpired == true {
-      let renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease)
-      var answer = await saveParts(of: request, isLast: isLast)
-      answer.renewal = renewal
-      return answer
-    }
-    let saving = spawner.begin { await self.saveParts(of: request, isLast: isLast) }
+    let beginSaving = { self.spawner.begin { await self.saveParts(of: request, isLast: heartbeat.isLast == true) } }
+    var saving = request.bearer?.isExpired == true ? nil : beginSaving()
     let renewal: StreamRenewal
-    do { renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) } catch {
-      _ = await saving.result()
+    do {
+      renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) {
+        saving = saving ?? beginSaving()
+      }
+    } catch {
+      _ = await saving?.result()
       throw error
     }
-    var answer = try await saving.result().get()
+    var answer = try await (saving ?? beginSaving()).result().get()
     answer.renewal = renewal
     return answer
   }

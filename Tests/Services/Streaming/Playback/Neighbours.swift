@@ -26,7 +26,9 @@ extension StreamSlots {
   func readAhead(_ userID: UUID) -> AccountReadAhead? { nil }
   func isCurrent(lease: String, of id: UUID) -> Bool { false }
   func end(_ id: UUID, of userID: UUID) async throws {}
-  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal { throw Problem.notFound() }
+  func renew(_ id: UUID, of account: Account, lease: String?, whenKnown: () -> Void) async throws
+    -> StreamRenewal
+  { throw Problem.notFound() }
 }
 
 final class NoEvents: PlayerEventSink {
