@@ -96,6 +96,8 @@ class Bench:
         self.directory = directory
         self.peers = peers
         self.pairs = pairs
+        # By workload, our CPU and Cassandra's in each pair that has been compared.
+        self.rounds: dict[str, list[tuple[float, float]]] = {}
 
     def latte(self, name: str, host: str) -> SizedLatte:
         (self.directory / name).mkdir(exist_ok=True)
@@ -132,6 +134,7 @@ class Bench:
         bars = []
         for load, pairs in zip(workloads, zip(*rounds, strict=True), strict=True):
             print(f"{load.name}, µs: " + ", ".join(f"{a:.1f} against {b:.1f}" for a, b in pairs), flush=True)
+            self.rounds[load.name] = list(pairs)
             ratio = statistics.median(a / b for a, b in pairs)
             bars.append(Bar(f"{load.name}, CPU over Cassandra's", ratio, round(1 / load.min_ratio, 3)))
         return bars

@@ -5,6 +5,7 @@ import os
 import re
 import subprocess
 
+import figure_tables
 import pytest
 from cluster import MARQUEE, ROOT, TOOLS, Cluster
 from library import CLIPS, ffmpeg
@@ -103,6 +104,15 @@ def test_the_readmes_stay_short():
 def test_every_written_page_stays_short():
     written = [path for path in DOCS.rglob("*.md") if not path.name.startswith("reference-")]
     assert [path.name for path in written if path.stat().st_size > 20_000] == []
+
+
+def test_the_tables_of_costs_have_the_recorded_figures():
+    pages = figure_tables.pages()
+    assert {found[2] for text in pages.values() for found in figure_tables.MARKED.finditer(text)} == {
+        *figure_tables.TABLES
+    }
+    stale = [page.name for page, text in pages.items() if page.read_text() != text]
+    assert stale == [], "run Tools/bench --peers --figures --only"
 
 
 def test_every_command_and_flag_exists(commands):

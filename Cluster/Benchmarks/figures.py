@@ -1,0 +1,96 @@
+"""Measures the costs that the manual's tables show, and writes those tables. `Tools/bench --peers --figures` runs it.
+
+store         CPU per read and write on one node and on three, in turns with a warmed Cassandra
+instructions  instructions per read and write, which `Tools/test --all instructions` compares with
+services      CPU and bytes per request, at two sizes of cluster, which `marquee size` goes by
+
+Nothing else may run on the machine. It takes half an hour or more on two cores.
+"""
+
+import argparse
+import datetime
+import json
+import os
+import re
+import statistics
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import cluster as harness
+import counts
+import figure_tables
+import large
+import pairs
+import scale
+import streaming
+from bars import Bar, run_benchmark
+from cluster import expect
+from scale_runs import run_real
+
+PARTS = ["store", "instructions", "services"]
+PAIRS = 5
+Json = dict[str, Any]
+
+
+def origin() -> Json:
+    model = re.findall(r"(?m)^model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
+    machine = f"{len(os.sched_getaffinity(0))} cores of {model[0] if model else os.uname().machine}"
+    return {"date": str(datetime.datetime.now(datetime.UTC).date()), "machine": machine}
+
+
+def store(directory: Path, peers: str) -> Json:
+    settings = argparse.Namespace(peers=peers, pairs=PAIRS, warming=1, base=100, jmx=7100)
+    write, read = (result["rounds"] for result in pairs.compare(directory, settings, 3))
+    bench = large.Bench(directory, peers, PAIRS)
+    bench.small()
+    bench.large()
+    rounds = bench.rounds | {"write at QUORUM": write, "read at QUORUM": read}
+    return {"cpu_us": {name: [[round(cost, 1) for cost in pair] for pair in of] for name, of in rounds.items()}}
+
+
+def instructions(directory: Path) -> Json:
+    """In the form that `Tools/bench --peers --alone --compare` reads."""
+    return {f"instructions_{nodes}": counts.instructions(directory, nodes) for nodes in (1, 3)}
+
+
+def services(directory: Path, peers: str) -> Json:
+    file = directory / "costs.json"
+    catalog = Path(peers).parent / "data" / "catalog.jsonl.zst"
+    command = [sys.executable, str(Path(__file__).with_name("services.py")), "--catalog", catalog, "--output", file]
+    # Its status also tells whether its own bars hold, which is no reason to lose the figures.
+    subprocess.run([*command, "--only", "frame", "search", "home", "playback"], check=False)
+    expect(file.exists(), "the services' benchmark has failed")
+    scale.write_costs(file, {nodes: run_real(directory, nodes, with_viewers=True) for nodes in scale.FITTED}, file)
+    with streaming.playing(directory / "streams", harness.MARQUEE, harness.NETWORK, nodes=3, rate=0) as stream:
+        audience = stream.audience
+        intervals = {"steering": audience.steering_seconds, "refresh": 60 * audience.refresh_minutes}
+        minutes = [stream.minute_us() for _ in range(3 * streaming.MINUTES)][streaming.MINUTES :]
+    costs: Json = json.loads(file.read_text())
+    return costs | {"interval_s": intervals, "stream_minute_cpu_us": round(statistics.mean(minutes))}
+
+
+def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
+    measures = {
+        "store": lambda: store(directory, arguments.peers),
+        "instructions": lambda: instructions(directory),
+        "services": lambda: services(directory, arguments.peers),
+    }
+    for part in arguments.only:
+        figures = measures[part]() | origin()
+        file = figure_tables.FILES[part]
+        (arguments.output / file.name if arguments.output else file).write_text(json.dumps(figures, indent=2) + "\n")
+    if not arguments.output:
+        for page, text in figure_tables.pages().items():
+            page.write_text(text)
+    return []
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--peers", required=True, help="the folder that holds latte/ and cassandra/")
+    parser.add_argument("--only", nargs="*", choices=PARTS, default=PARTS, help="without a part: only the tables")
+    parser.add_argument("--output", type=Path, help="a folder for the figures; the manual is then left as it is")
+    parsed = parser.parse_args()
+    sys.exit(run_benchmark(lambda directory: measure(directory, parsed)))
