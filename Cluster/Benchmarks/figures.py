@@ -58,7 +58,8 @@ def instructions(directory: Path) -> Json:
 def services(directory: Path, peers: str) -> Json:
     file = directory / "costs.json"
     catalog = Path(peers).parent / "data" / "catalog.jsonl.zst"
-    command = [sys.executable, str(Path(__file__).with_name("services.py")), "--catalog", catalog, "--output", file]
+    script = Path(__file__).with_name("services.py")
+    command = [sys.executable, str(script), "--catalog", str(catalog), "--output", str(file)]
     # Its status also tells whether its own bars hold, which is no reason to lose the figures.
     subprocess.run([*command, "--only", "frame", "search", "home", "playback"], check=False)
     expect(file.exists(), "the services' benchmark has failed")

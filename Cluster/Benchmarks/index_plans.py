@@ -3,8 +3,8 @@ beside the last release. `Tools/bench --peers --index-plans` runs it."""
 
 import argparse
 import heapq
-import math
 import itertools
+import math
 import random
 import statistics
 import struct
