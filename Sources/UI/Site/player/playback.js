@@ -125,7 +125,8 @@ export class Playback {
     this.#watchQuality(engine, on)
     signal.addEventListener("abort", () => {
       this.note("stop")
-      const [position, batch] = [this.#position(engine), this.#takeEvents()]
+      const position = this.#position(engine)
+      const batch = this.#takeEvents()
       // A closing page cannot wait for a new token, which the other requests need.
       if (hasOldToken() && this.#lease) this.#renew({...position, ...batch, is_last: true}).catch(() => {})
       this.#report(engine)
