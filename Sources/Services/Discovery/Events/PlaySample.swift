@@ -14,24 +14,24 @@ struct PlaySample {
   /// Titles of an hour whose counts are kept: one that is left out had less than a five-hundredth of its plays.
   private static let maxTitles = 500
 
-  private var room: Int
+  private var freeSlots: Int
   private var counts: [String: Double] = [:]
-  /// The smallest digest that has found no room.
+  /// The smallest digest that did not fit.
   private(set) var threshold = Int64.max
 
   /// - Parameter plays: in the order of their digests.
   init(_ plays: [PlayBundle.Entry] = [], size: Int) {
-    room = size
+    freeSlots = size
     for play in plays { add(play.videoID, digest: play.digest) }
   }
 
   /// Takes the plays in the order of their digests, which are even over 0 to `Int64.max`.
   mutating func add(_ videoID: String, digest: Int64) {
-    guard room > 0 else {
+    guard freeSlots > 0 else {
       threshold = min(threshold, max(digest, 1))
       return
     }
-    room -= 1
+    freeSlots -= 1
     counts[videoID, default: 0] += 1
   }
 
