@@ -62,7 +62,12 @@ public final class LocalIndexes {
     guard isChanged || !isSet else { return }
     isSet = true
     isLoaded = false
-    do throws(StorageFailure) { try load() } catch { store.noteFailure(error) }
+    do throws(StorageFailure) {
+      try load()
+      for index in all { try startBuild(of: index) }
+    } catch {
+      store.noteFailure(error)
+    }
     if hasWork { store.maintenance.wake() }
   }
 
@@ -185,7 +190,6 @@ public final class LocalIndexes {
     return check
   }
 
-  /// A small table's index is built on the spot, so that a query right after CREATE INDEX works.
   func builtIndex(_ id: UInt32, incarnation: UInt32) throws(StorageFailure) -> LocalIndex {
     if store.isClosed { throw .closed }
     guard let index = byIncarnation[incarnation]?.first(where: { $0.indexer.id == id }) else {
@@ -193,12 +197,17 @@ public final class LocalIndexes {
     }
     try load()
     guard isLoaded else { throw store.broken ?? .overloaded }
-    if index.buildPosition == index.tableStart, store.admission == .open {
-      store.commit()
-      if database.pendingOperations == 0 { try buildStep(of: index) }
-    }
+    try startBuild(of: index)
     if let percent = index.buildPercent { throw .indexNotBuilt(percent: percent) }
     return index
+  }
+
+  /// Takes a build's first step on the spot. That completes the index of a small table, so queries work right after
+  /// CREATE INDEX, and a bulk load cannot get ahead of the build.
+  private func startBuild(of index: LocalIndex) throws(StorageFailure) {
+    guard isLoaded, index.buildPosition == index.tableStart, store.admission == .open else { return }
+    store.commit()
+    if database.pendingOperations == 0 { try buildStep(of: index) }
   }
 
   // MARK: Background work

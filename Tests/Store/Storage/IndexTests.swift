@@ -63,6 +63,13 @@ import Testing
     #expect(try entries("old") == rows && entries("new") == 10)
   }
 
+  @Test func anEmptyTablesIndexAnswersAfterABulkLoadWithoutBackgroundWork() throws {
+    machine.store.indexes.set(of: [table()])
+    #expect(machine.store.indexes.states.map(\.buildPercent) == [nil])
+    try write("old", at: 1)
+    #expect(try entries("old") == rows)
+  }
+
   @Test func entriesOfOverwrittenValuesAreSweptOnceALookupMeetsThem() throws {
     machine.store.indexes.set(of: [table()])
     maintain()
