@@ -2,7 +2,6 @@
 // `DatacenterLoad` has the clients and the checks.
 
 import Base
-import Crypto
 import Workloads
 
 public final class DatacenterRun {
@@ -29,14 +28,10 @@ public final class DatacenterRun {
     lostDatacenter = Int(seed % 3)
     if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
     cluster.separateDatacenters()
-    client = SimulatedWorld(
-      simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
-    var options = WorkloadOptions(
-      nodes: cluster.hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
-      placement: swarm.placement, replication: swarm.replication)
-    options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
+    client = cluster.makeClientWorld()
     load = DatacenterLoad(
-      world: client.world, options: options, seed: cluster.simulation.random.next(), renewals: renewals ?? 5000,
+      world: client.world, options: cluster.workloadOptions, seed: cluster.simulation.random.next(),
+      renewals: renewals ?? 5000,
       lostDatacenter: lostDatacenter)
     load.log = cluster.log
   }

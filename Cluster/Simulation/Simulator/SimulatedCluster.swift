@@ -3,6 +3,7 @@
 import Base
 import Checkers
 import Coordinator
+import Crypto
 import Node
 import Query
 import Repair
@@ -56,6 +57,20 @@ public final class SimulatedCluster {
   }
 
   static let tokenSecret = [UInt8]("the simulated clusters' own secret".utf8)
+
+  /// What a workload needs to reach these nodes and to sign in.
+  var workloadOptions: WorkloadOptions {
+    var options = WorkloadOptions(
+      nodes: hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
+      placement: swarm.placement, replication: swarm.replication)
+    options.bearerTokens = BearerTokens(secret: Self.tokenSecret)
+    return options
+  }
+
+  /// A machine for clients, on the cluster's network.
+  func makeClientWorld() -> SimulatedWorld {
+    SimulatedWorld(simulation: simulation, network: network, address: SimulationRun.clientAddress)
+  }
 
   /// Small, so that flushes and compactions happen within a run.
   var storeOptions: StoreOptions {

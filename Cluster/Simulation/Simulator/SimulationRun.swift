@@ -5,7 +5,6 @@
 
 import Base
 import Checkers
-import Crypto
 import Data
 import Node
 import Ring
@@ -60,18 +59,14 @@ public final class SimulationRun {
     if let log {
       cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug)
     }
-    client = SimulatedWorld(
-      simulation: cluster.simulation, network: cluster.network, address: Self.clientAddress)
-    var options = WorkloadOptions(
-      nodes: cluster.hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
-      placement: swarm.placement, replication: swarm.replication)
+    client = cluster.makeClientWorld()
+    var options = cluster.workloadOptions
     options.clients = swarm.clients
     options.levels = swarm.levels
     options.pauseMilliseconds = swarm.isPurging ? 150 * swarm.clients : swarm.pauseMilliseconds
     options.workloads = swarm.workloads
     options.partitions = swarm.partitions
     options.requestTimeout = .seconds(swarm.requestTimeoutSeconds)
-    options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
     options.clips = ScriptedTools.clips
     options.everyNodeHoldsAll =
       swarm.joins + swarm.moves + swarm.respreads == 0 && swarm.nodes == swarm.placement.total

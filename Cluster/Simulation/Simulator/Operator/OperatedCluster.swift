@@ -20,8 +20,7 @@ final class OperatedCluster {
 
   init(_ cluster: SimulatedCluster) {
     self.cluster = cluster
-    terminal = SimulatedWorld(
-      simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
+    terminal = cluster.makeClientWorld()
   }
 
   var nowSeconds: Int64 { terminal.world.clock.wallSeconds }

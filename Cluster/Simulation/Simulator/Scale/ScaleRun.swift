@@ -1,7 +1,6 @@
 // The whole platform at one size: idle, a premiere with viewers in proportion to the nodes, then a restart of all.
 
 import Base
-import Crypto
 import Workloads
 import World
 
@@ -28,13 +27,8 @@ public final class ScaleRun {
     swarm.datacenters = [nodes]
     swarm.tokenCount = 16
     cluster = SimulatedCluster(seed: seed, swarm: swarm)
-    client = SimulatedWorld(
-      simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
-    var options = WorkloadOptions(
-      nodes: cluster.hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
-      placement: swarm.placement, replication: swarm.replication)
-    options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
-    audience = Audience(count: nodes * viewersPerNode, world: client.world, options: options)
+    client = cluster.makeClientWorld()
+    audience = Audience(count: nodes * viewersPerNode, world: client.world, options: cluster.workloadOptions)
   }
 
   /// - Parameter startSeconds: the time within which all viewers start.

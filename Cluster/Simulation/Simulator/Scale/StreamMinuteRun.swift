@@ -1,7 +1,6 @@
 // What a minute of one stream costs three datacenters of three nodes: replica operations, and bytes between them.
 
 import Base
-import Crypto
 import Workloads
 
 public final class StreamMinuteRun {
@@ -25,14 +24,9 @@ public final class StreamMinuteRun {
     swarm.datacenters = [3, 3, 3]
     cluster = SimulatedCluster(seed: seed, swarm: swarm)
     cluster.stressesStorage = false
-    client = SimulatedWorld(
-      simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
-    var options = WorkloadOptions(
-      nodes: cluster.hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
-      placement: swarm.placement, replication: swarm.replication)
-    options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
+    client = cluster.makeClientWorld()
     viewerCount = viewersPerNode * cluster.hosts.count
-    viewers = SteadyViewers(count: viewerCount, world: client.world, options: options)
+    viewers = SteadyViewers(count: viewerCount, world: client.world, options: cluster.workloadOptions)
     let crosses = cluster.separateDatacenters()
     cluster.network.onSend = { [unowned self] link, bytes in work.bytes += crosses(link) ? bytes : 0 }
   }
