@@ -33,7 +33,8 @@ def instructions(directory: Path, options: argparse.Namespace) -> list[Bar]:
         harness.MARQUEE = binary.resolve()
         folder = directory / str(number)
         folder.mkdir()
-        figures.append(counts.instructions(folder, options.nodes))
+        # A release may have its timers inlined, so they count on both sides.
+        figures.append(counts.instructions(folder, options.nodes, left_out=[counts.JOBS]))
     before, after = figures
     harness.expect(after, "counting instructions needs valgrind")
     return [

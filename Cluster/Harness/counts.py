@@ -4,6 +4,7 @@ The load is of our own making, not latte's: requests go out sixteen at a time in
 all are answered, so each turn of the node's loop has the same to do in each run, and two builds can be compared to a
 percent. Rows are few enough for the store not to compact meanwhile.
 """
+import fnmatch
 import os
 import re
 import shutil
@@ -120,7 +121,7 @@ class Load:
         ]
 
 
-def instructions(directory, nodes):
+def instructions(directory, nodes, left_out=(TIMERS, JOBS)):
     """{workload: {instructions, allocations}} of one node; of three at QUORUM, of the one that coordinates."""
     if shutil.which("valgrind") is None:
         print("  valgrind is not here: no instruction counts", flush=True)
@@ -132,20 +133,23 @@ def instructions(directory, nodes):
         Load(Client(address(1), consistency), 1 if nodes == 1 else 3).fill()
         # What is in the log becomes a table when the store is opened again.
         cluster.stop(1)
-        return counted(Path(directory), cluster, nodes, consistency)
+        return counted(Path(directory), cluster, nodes, consistency, left_out)
     finally:
         cluster.down()
 
 
-def counted(directory, cluster, nodes, consistency):
+def counted(directory, cluster, nodes, consistency, left_out):
     out = directory / f"callgrind.out-{nodes}"
     # valgrind gives up over the debug information that Swift writes, so it is given a copy without.
     binary = directory / "marquee-stripped"
     subprocess.run(["strip", "--strip-debug", "-o", str(binary), str(harness.MARQUEE)], check=True)
+    symbols = subprocess.run(["nm", "--just-symbols", str(binary)], check=True, capture_output=True, text=True).stdout.split()
+    for pattern in left_out:
+        expect(fnmatch.filter(symbols, pattern), f"no function of the binary matches {pattern}: keep it from being inlined")
     log = open(directory / "callgrind.log", "w")
     node = subprocess.Popen(
         ["valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={out}",
-         f"--toggle-collect={TIMERS}", f"--toggle-collect={JOBS}", "--collect-atstart=yes", str(binary), "serve",
+         *(f"--toggle-collect={pattern}" for pattern in left_out), "--collect-atstart=yes", str(binary), "serve",
          "--config", str(cluster.directory / "node-1" / "marquee.yaml")],
         # With the usual slice, callgrind's slowness would move requests to a timer, where nothing is counted.
         env={**os.environ, "MARQUEE_TIME_SLICE_US": "60000000"},

@@ -187,6 +187,8 @@ public struct LoopCounters: Sendable {
     isTimeStale = true
   }
 
+  /// Instruction counts leave timers out by this function's name (`Cluster/Harness/counts.py`).
+  @inline(never)
   private func runTimers() -> Bool {
     let limit = heap.sequence
     let now = now.nanoseconds
