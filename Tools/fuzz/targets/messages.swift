@@ -78,7 +78,7 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .repairWrite: checked(RepairWrite.self, in: payload)?.partitions.forEach(readEntries)
   case .repairFinish: _ = checked(RepairFinish.self, in: payload)
   case .repairCommit: _ = checked(RepairCommit.self, in: payload)
-  case .repairMarks: _ = checked(UInt32.self, in: payload)
+  case .repairMarks, .sharedSettings: _ = checked(UInt32.self, in: payload)
   case .drainCapture: _ = value(CaptureRequest.self, in: payload)
   case .findSnapshot: _ = value(SnapshotQuery.self, in: payload)
   case .readSnapshot: _ = value(SnapshotRead.self, in: payload)
