@@ -16,7 +16,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
-MAX_SILENT_SECONDS = 300
+# A long test at idle priority needs more.
+MAX_SILENT_SECONDS = int(os.environ.get("MARQUEE_MAX_SILENT_SECONDS", "300"))
 PROGRESS_STEP = 500
 SHOWN_LINES = 60
 EVENT = re.compile(r'\S+ +Test (?P<name>"[^"]*"|\S+\)) (?:with \d+ test cases? )?(?P<verb>started|passed|failed)')
