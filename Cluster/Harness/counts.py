@@ -100,8 +100,8 @@ class Load:
         return number * 7919 % KEYS
 
     @staticmethod
-    def entry(number, at):
-        return [struct.pack(">QQ", number * 31 % PROFILES, 1), bigint(at), bigint(number), struct.pack(">i", number), b"phone"]
+    def entry(number, at, group=1):
+        return [struct.pack(">QQ", number * 31 % PROFILES, group), bigint(at), bigint(number), struct.pack(">i", number), b"phone"]
 
     def fill(self):
         self.client.run(self.put, [[bigint(number), b"v" * 100] for number in range(KEYS + COLD_KEYS)])
@@ -115,9 +115,10 @@ class Load:
         return [
             ("kv read, cached", self.get, cached, True),
             ("kv read, from tables", self.get, [[bigint(KEYS + number)] for number in fresh], False),
-            ("newest 50 rows", self.newest, [self.entry(number, 0)[:1] for number in range(OPERATIONS // 4)], True),
+            ("newest 50 rows", self.newest, [self.entry(number, 0)[:1] for number in range(OPERATIONS)], True),
             ("kv write", self.put, [[bigint(self.key(number)), b"w" * 100] for number in fresh], False),
-            ("history write", self.add, [self.entry(number, number) for number in fresh], False),
+            # Other profiles than were read: a cached answer is updated by its first writes only, so windows would differ.
+            ("history write", self.add, [self.entry(number, number, group=2) for number in fresh], False),
         ]
 
 
