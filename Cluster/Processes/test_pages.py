@@ -42,7 +42,7 @@ title-deleted collections no-collection no-trailer edge edge-key edges no-edge t
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
 contrast unusable-file index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
 no-report report-size customer-file no-email authorization-pending slow-down grant-type feature-level no-quorum
-already-refunded no-difference""".split())
+already-refunded no-difference cdn-open""".split())
 
 
 def rides(directory):
