@@ -55,10 +55,12 @@ class Viewer:
             return method, f"/api/v1/{path}{'&' if '?' in path else '?'}profile_id={self.id}", None, self.token
         return method, f"/api/v1/{path}", {"profile_id": str(self.id), **body}, self.token
 
-    def ask(self, node, method, path, body=None):
-        """The JSON of an answer that must be a good one."""
+    def ask(self, node, method, path, body=None, unless=None):
+        """The JSON of an answer that must be a good one, or None for a problem of the kind `unless`."""
         method, path, body, token = self.words(method, path, body)
         status, headers, text = request(method, f"http://{address(node)}:8080{path}", body, token=token, seconds=30)
+        if unless and status >= 400 and json.loads(text)["type"] == f"urn:marquee:problem:{unless}":
+            return None
         expect(status < 300, f"{method} {path} at node {node}: {status} {text}")
         self.consistency = headers["Consistency"]
         return json.loads(text) if text else {}
@@ -72,8 +74,9 @@ class Viewer:
         return {row["id"]: row for row in self.ask(node, "GET", "home")["rows"]}
 
     def row(self, node, row_id):
-        """The ids of a row's first titles, also of those that other rows show."""
-        return [video["id"] for video in self.ask(node, "GET", f"home/rows/{row_id}?whole=true")["videos"]]
+        """The ids of a row's first titles, also of those that other rows show. Empty while the page has no such row."""
+        answer = self.ask(node, "GET", f"home/rows/{row_id}?whole=true", unless="no-row")
+        return [video["id"] for video in answer["videos"]] if answer else []
 
 
 def events(video_id, kind="start"):
