@@ -2,13 +2,13 @@
 
 The driver loses its connection with "CRC mismatch" when a read from its socket happens to end within a segment's
 header, or within the last two bytes of a segment that was not worth compressing. No server can prevent that, and it
-makes any test with large answers fail now and then. Checksums are still verified.
+can fail any test with large answers. Checksums are still verified.
 """
 
 from collections.abc import Callable
 
 from cassandra.connection import Connection
-from cassandra.segment import CRC32_LENGTH
+from cassandra.segment import CRC32_LENGTH, Segment
 
 STOCK_METHOD: Callable[[Connection], None] = Connection._process_segment_buffer
 
@@ -19,7 +19,7 @@ def process_whole_segment(connection: Connection) -> None:
     received = buffer.tell()
     needed = codec.header_length_with_crc
     if received >= needed:
-        needed += (int.from_bytes(buffer.getbuffer()[:3], "little") & 0x1FFFF) + CRC32_LENGTH
+        needed += (int.from_bytes(buffer.getbuffer()[:3], "little") & Segment.MAX_PAYLOAD_LENGTH) + CRC32_LENGTH
     if received >= needed:
         STOCK_METHOD(connection)
     else:
