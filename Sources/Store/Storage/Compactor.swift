@@ -60,7 +60,7 @@ public final class Compactor {
 
   /// Compacts a range whose purge limit has just risen above some of its tombstones.
   public func purge(incarnation: UInt32, _ range: TokenRange) {
-    store.cache.removeAll()
+    store.cache.invalidate(incarnation: incarnation)
     enqueue(KeySpan(incarnation: incarnation, range), isUrgent: range.first == range.last)
   }
 

@@ -21,6 +21,8 @@ struct ReadCache {
   static let maxShapes = 4
   /// One miss is remembered for so many bytes of the cache.
   private static let bytesPerRecentMiss = 1024
+  /// With more, the cache is emptied instead.
+  private static let maxInvalidatedTables = 4096
 
   private struct Key: Hashable {
     let incarnation: UInt32
@@ -38,6 +40,8 @@ struct ReadCache {
     var first: CachedAnswer
     var others: [CachedAnswer] = []
     var wasUsed = false
+    /// The cache's `generation` when they were last known to be valid.
+    var generation: Int
 
     var costBytes: Int { others.reduce(first.costBytes) { $0 + $1.costBytes } }
 
@@ -48,7 +52,8 @@ struct ReadCache {
     }
 
     mutating func add(_ answer: CachedAnswer) {
-      if others.count + 1 < maxShapes { others.append(answer) } else { self = Answers(first: answer) }
+      guard others.count + 1 >= maxShapes else { return others.append(answer) }
+      self = Answers(first: answer, generation: generation)
     }
 
     /// - Returns: false if none is left.
@@ -72,6 +77,10 @@ struct ReadCache {
   private var front = 0
   /// Parts of tokens, indexed by the rest of each.
   private var recentMisses: [UInt16] = []
+  /// Counts the calls of `invalidate`.
+  private var generation = 0
+  /// By incarnation: its answers of earlier generations are invalid.
+  private var firstValidGenerations: [UInt32: Int] = [:]
   /// The pending batch's changes. Nil entries drop the partition's answers.
   private var changing: [(key: Key, entries: [Entry]?)] = []
 
@@ -86,7 +95,18 @@ struct ReadCache {
     guard let index = answers.index(forKey: Key(incarnation: command.incarnation, partition: partition)) else {
       return nil
     }
+    if answers.values[index].generation != generation, !revalidate(at: index) { return nil }
     return answers.values[index].use(command)
+  }
+
+  /// - Returns: false if the answers were invalid, and are gone now.
+  private mutating func revalidate(at index: [Key: Answers].Index) -> Bool {
+    guard answers.values[index].generation >= (firstValidGenerations[answers.keys[index].incarnation] ?? 0) else {
+      bytes -= answers.remove(at: index).value.costBytes
+      return false
+    }
+    answers.values[index].generation = generation
+    return true
   }
 
   /// Notes a miss.
@@ -108,7 +128,7 @@ struct ReadCache {
       answers.values[index].add(answer)
       bytes += answers.values[index].costBytes
     } else {
-      answers[key] = Answers(first: answer)
+      answers[key] = Answers(first: answer, generation: generation)
       order.append(key)
       bytes += answer.costBytes
     }
@@ -150,8 +170,16 @@ struct ReadCache {
     changing.removeAll(keepingCapacity: true)
   }
 
+  /// Invalidates one table's answers in constant time. Each leaves at its next look-up, or by eviction.
+  mutating func invalidate(incarnation: UInt32) {
+    generation += 1
+    firstValidGenerations[incarnation] = generation
+    if firstValidGenerations.count > Self.maxInvalidatedTables { removeAll() }
+  }
+
   mutating func removeAll() {
     answers = [:]
+    firstValidGenerations = [:]
     order = []
     front = 0
     bytes = 0

@@ -132,7 +132,7 @@ extension Store {
     database.put(MetaName.key(MetaName.drop, incarnation), [])
     database.delete([StorageKey.localNamespace] + Self.marksKey(incarnation))
     forgetState(of: incarnation)
-    cache.removeAll()
+    cache.invalidate(incarnation: incarnation)
     maintenance.wake()
   }
 

@@ -67,6 +67,38 @@ import Testing
     #expect(counters.cachedReads * 3 > counters.reads)
   }
 
+  @Test(arguments: [false, true])
+  func aDropOrAPurgeInvalidatesOnlyItsOwnTable(isDrop: Bool) throws {
+    let machine = try Machine()
+    let store = machine.store
+    let key = partitionKey(1)
+    func invalidate(_ incarnation: UInt32) throws {
+      if isDrop { return try store.drop(incarnation: incarnation) }
+      store.compactor.purge(incarnation: incarnation, .all)
+    }
+    func isCached() throws -> Bool {
+      let before = store.metrics().cachedReads
+      _ = try store.entries(of: key)
+      return store.metrics().cachedReads > before
+    }
+    try store.write(mutation(key, [.row(clustering: [], liveRow("a", at: 1))]))
+    #expect(try !isCached() && isCached())
+    try invalidate(someIncarnation + 1)
+    #expect(try isCached())
+    try invalidate(someIncarnation)
+    try invalidate(someIncarnation + 2)
+    #expect(try !isCached() && isCached())
+  }
+
+  @Test func theCacheRemembersALimitedNumberOfInvalidatedTables() throws {
+    let machine = try Machine()
+    let store = machine.store
+    try store.write(mutation(partitionKey(1), [.row(clustering: [], liveRow("a", at: 1))]))
+    _ = try store.entries(of: partitionKey(1))
+    for offset in 0...UInt32(5000) { store.compactor.purge(incarnation: someIncarnation + offset, .all) }
+    #expect(store.cache.partitionCount == 0 && store.cache.bytes == 0)
+  }
+
   @Test func aWriteThatFailsIsNotInTheCache() throws {
     let machine = try Machine()
     let key = partitionKey(1)
