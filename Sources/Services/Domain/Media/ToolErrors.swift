@@ -10,6 +10,11 @@ public struct ToolErrors: Sendable {
     "No space left on device", "Disk quota exceeded", "Cannot allocate memory", "Too many open files",
     "Resource temporarily unavailable", "Read-only file system",
   ]
+  /// An input that cannot be opened says nothing about the source: another attempt may just have removed that copy.
+  /// ffmpeg prints the prefix, and ffprobe does not.
+  private static let openFailures = ["No such file or directory", "Permission denied"].flatMap {
+    [$0, "Error opening input: \($0)"]
+  }
   private static let cpuLimitSignal: Int32 = 24
   private static let killSignal: Int32 = 9
   /// SIGILL, SIGABRT, SIGFPE, SIGSEGV and SIGXFSZ: what a tool brings upon itself.
@@ -62,6 +67,7 @@ public struct ToolErrors: Sendable {
         "one run needs more than encoding.cpu_seconds (\(cpu.capSeconds)). Raise it on every node, and try again")
     }
     if let shortage { return MediaFailure(.encoderFailed, shortage) }
+    if let cause, Self.openFailures.contains(cause) { return MediaFailure(.encoderFailed, cause) }
     switch status {
     case .exited(ProcessSandbox.failedStatus): return MediaFailure(.toolMissing, cause ?? "it cannot be confined")
     // ffmpeg ends so when an operator stops it.

@@ -112,16 +112,20 @@ final class SourceAccess {
     }
   }
 
-  // MARK: A shared folder
+  // MARK: The sandbox
 
-  /// The kernel would follow a link that has replaced the file since it was resolved, and allow its target. So the
-  /// sandbox gets the folder instead.
+  /// The kernel binds a rule to a file and not to its path, so the sandbox gets the folder of a file that may be
+  /// replaced. In a shared folder, a link could take the file's place, and the rule would allow its target. Among the
+  /// job's pieces, another attempt may put its own copy there, which the rule would not allow.
   func admitting(_ input: String, to command: ProcessCommand) -> ProcessCommand {
-    guard let shared, input.utf8.starts(with: "\(shared.folder)/".utf8) else { return command }
+    let folders = [shared?.folder, try? attempt.absolute(context.pieces.directory(of: job.id))].compactMap { $0 }
+    guard let folder = folders.first(where: { input.utf8.starts(with: "\($0)/".utf8) }) else { return command }
     var command = command
-    command.sandbox?.reading.replace([input], with: [shared.folder])
+    command.sandbox?.reading.replace([input], with: [folder])
     return command
   }
+
+  // MARK: A shared folder
 
   /// Does nothing unless `input` is the source in a shared folder.
   func checkUnchanged(_ input: String) async throws(MediaFailure) {

@@ -100,6 +100,13 @@ import World
     #expect(failure?.code == .encoderFailed && failure?.details.contains("leaves 200 MiB") == true)
   }
 
+  @Test(arguments: ["Permission denied", "No such file or directory"])
+  func anInputThatCannotBeOpenedDoesNotRuleTheSourceOut(reason: String) {
+    #expect(failure("[in#0 @ 0x1] Error opening input: \(reason)")?.code == .encoderFailed)
+    #expect(failure("file:/srv/1: \(reason)")?.code == .encoderFailed)
+    #expect(failure("[mov @ 0x1] no moov", "file:/srv/1: \(reason)")?.code == .unreadable)
+  }
+
   @Test func whatIsTheMachinesFaultIsNotFinal() {
     #expect(failure("a bad frame", "writing: No space left on device")?.code == .encoderFailed)
     let statuses: [ProcessStatus] = [.timedOut, .signalled(signal: 9), .exited(code: 126), .signalled(signal: 11)]

@@ -51,6 +51,19 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     #expect(bed.seams.commands.count == 1 && bed.seams.commands[0].arguments.contains("file:\(path)"))
   }
 
+  /// The kernel binds a rule to the file that has the path at that moment, and another attempt may replace it.
+  @Test func aToolMayReadAPieceThatIsReplacedAsItStarts() throws {
+    let bed = Bed()
+    let attempt = attempt(bed)
+    let directory = "/bed/pieces/\(attempt.job.id)"
+    let upload = "/bed/uploads/\(attempt.job.uploadID)"
+    for input in ["\(directory)/clip", upload] {
+      let command = ProcessCommand(arguments: ["/t/ffmpeg"], sandbox: ProcessSandbox(reading: [input], writing: []))
+      _ = try bed.run { try await attempt.run(command, input, for: .decoding).cpuSeconds }
+    }
+    #expect(bed.seams.commands.map(\.sandbox?.reading) == [[directory], [upload]])
+  }
+
   @Test func anEncoderThatFailsMayDoBetterElsewhere() throws {
     let bed = Bed()
     bed.seams.tools = { command, number in
