@@ -54,19 +54,24 @@ def test_an_erased_account_is_in_no_file(directory):
         status, device = sign_up(1, f"{name}@example.org")
         expect(status == 201, f"signing up: {status} {device}")
 
+        # A record of LevelDB's log may be split in two, so either half counts.
+        halves = (name[:20].encode(), name[20:].encode())
+
         def holders():
             """Files of the nodes, their logs too, in which the address stands."""
             found = []
             for path in cluster.directory.rglob("*"):
                 try:
-                    if path.is_file() and name.encode() in path.read_bytes():
+                    content = path.read_bytes() if path.is_file() else b""
+                    if any(half in content for half in halves):
                         found.append(str(path.relative_to(cluster.directory)))
                 except FileNotFoundError:
                     pass
             return found
 
+        # If the quorum is late, the sign-up is answered once one replica has the row.
+        wait_until(lambda: {"node-1", "node-2"} <= {path.split("/")[0] for path in holders()}, 30, "two nodes store it")
         before = holders()
-        expect(any(path.startswith("node-1") for path in before) and len(before) > 1, f"it stands in {before}")
         cluster.start(3)
         cluster.wait_for_views(NODES, up=NODES)
         wait_until(lambda: any(path.startswith("node-3") for path in holders()), 30, "the third node hears of it")
