@@ -86,11 +86,12 @@ def quorum(directory: Path, peers: str, pairs: int) -> list[Bar]:
         running(directory / "new", peers, harness.MARQUEE, "127.0.1") as current,
         running(directory / "old", peers, releases.last_binary(), "127.0.2") as released,
     ):
-        rounds = [
-            {name: pair_us([current, released], *workload) for name, workload in WORKLOADS.items()}
-            for _ in range(pairs)
-        ]
-    return [compared(f"{name} at QUORUM", [one[name] for one in rounds]) for name in WORKLOADS]
+        # Conditional writes come last. Their TRUNCATE empties the whole row cache of format 4's release, and an empty
+        # cache makes point writes cheaper and reads dearer.
+        costs: dict[str, list[list[float]]] = {name: [] for name in WORKLOADS}
+        for name in pairs * ["point write", "point read"] + pairs * ["conditional write"]:
+            costs[name].append(pair_us([current, released], *WORKLOADS[name]))
+    return [compared(f"{name} at QUORUM", found) for name, found in costs.items()]
 
 
 def compared(name: str, costs: list[list[float]]) -> Bar:
