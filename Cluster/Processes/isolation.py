@@ -27,8 +27,11 @@ GRACE_SECONDS = 20
 STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
 LIBC = ctypes.CDLL(None, use_errno=True)
 # Browsers believe that they are offline with loopback alone. Both ends of this link stay in the namespace.
+# They get no IPv6 address: it would appear a second or two later, and Chromium then aborts its open requests.
 NETWORK = """link set lo up
 link add inside0 type veth peer name inside1
+link set inside0 addrgenmode none
+link set inside1 addrgenmode none
 address add 192.0.2.1/32 dev inside0
 link set inside0 up
 link set inside1 up
