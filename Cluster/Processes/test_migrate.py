@@ -5,6 +5,7 @@ MARQUEE_MIGRATED_ROWS=200000 moves more of them than is worth a minute each time
 import json
 import os
 import random
+import signal
 import subprocess
 import threading
 import time
@@ -126,15 +127,22 @@ def killed_in_the_middle(words, state):
     process = subprocess.Popen([str(MARQUEE), *words], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
 
     def is_half_done():
+        # It saves its progress once a second, and may need less for the whole copy. So it runs in short bursts.
+        process.send_signal(signal.SIGCONT)
+        time.sleep(0.01)
+        process.send_signal(signal.SIGSTOP)
         expect(process.poll() is None, "it was over before it could be killed")
         if not state.exists():
             return False
         tables = json.loads(state.read_text())["tables"]
         return 10 < sum(bin(int(table["done"], 16)).count("1") for table in tables.values())
 
-    wait_until(is_half_done, 120, "a part of the slices")
-    process.kill()
-    process.wait()
+    try:
+        wait_until(is_half_done, 120, "a part of the slices")
+    finally:
+        process.kill()
+        process.wait()
+    expect(not json.loads(state.read_text())["is_over"], "the copy was complete before it was killed")
 
 
 def rows(host):
