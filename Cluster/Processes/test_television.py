@@ -23,6 +23,11 @@ FILMS = viewers.films(viewers.OUR_FILMS)
 REMAKES = [film | {"video_id": f"{film['video_id']}{number}", "popularity": 0} for film in FILMS for number in range(3)]
 CATALOGUE = [BUNNY, RIDES, *FILMS, *REMAKES]
 FOCUS = "document.activeElement"
+# Sets `resultsFor` to the query whose results the search page has last drawn.
+WATCH_RESULTS = """void new MutationObserver(changes => {
+  const added = changes.flatMap(change => [...change.addedNodes])
+  if (added.some(node => node.matches?.('.filters'))) window.resultsFor = location.search
+}).observe(document.body, {childList: true, subtree: true})"""
 
 
 def tiny_clip(directory, seconds):
@@ -166,7 +171,10 @@ def searches_and_plays(tv):
     tv.press("Enter")
     has_focus(tv, "a")
     shoot(tv, "tv-search")
+    tv.run(WATCH_RESULTS)
     spell(tv, "bunn")
+    # The results for "bun" look the same.
+    tv.until("window.resultsFor == '?q=bunn'")
     tv.until("document.querySelector('.card mark')?.textContent.startsWith('Bunn')")
     tv.press(*["ArrowRight"] * 5)
     move(tv, "Down", "Big Buck Bunny")
