@@ -161,6 +161,14 @@ def start_film(bed, device, name):
     device.resize(480, 360)
     sign_up(device, name, SITE)
     bed.cluster.marquee("account", "plan", f"{name.lower()}@example.org", "standard")
+
+    def offers_the_film():
+        """A title reaches the home page some seconds after its encode."""
+        device.open(f"{SITE}/")
+        device.wait(lambda: device.all("link", "Play") or "nothing here" in device.text, "the home page is drawn")
+        return device.all("link", "Play")
+
+    wait_until(lambda: device.all("link", "Play") or offers_the_film(), 60, "the home page offers the film")
     device.run(NOTE_ORIGINS)
     device.click("link", "Play")
     plays(device)
