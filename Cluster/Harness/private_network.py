@@ -62,7 +62,8 @@ class PrivateNetwork:
             self.resolver = subprocess.Popen([*unpacked("dnsmasq"), *options, f"--addn-hosts={self.hosts}"], stderr=log)
         checked(LIBC.setns(outside, CLONE_NEWNET))
         os.close(outside)
-        ip(f"address add {VIEWER_ADDRESS}/30 dev uplink", "link set uplink up")
+        # An IPv6 address would appear later, and Chromium then aborts its open requests.
+        ip("link set uplink addrgenmode none", f"address add {VIEWER_ADDRESS}/30 dev uplink", "link set uplink up")
         wait_until(self.count_reads, 30, "the resolver starts")
 
     def count_reads(self) -> int:
