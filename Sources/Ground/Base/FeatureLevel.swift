@@ -10,7 +10,7 @@ public struct FeatureLevel: Comparable, Hashable, Sendable, CustomStringConverti
   /// The level of a schema that names none: that of data formats 1 and 2.
   public static let initial = FeatureLevel(2)
   /// The newest level that this release supports. A data directory at level N has format N.
-  public static let newest = FeatureLevel(5)
+  public static let newest = FeatureLevel(6)
 
   public static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.number < b.number }
 
