@@ -98,13 +98,13 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
   }
 
   @Test func agreesOnTheHighestCommonVersion() throws {
-    #expect(try hello.agreedVersion(with: other { _ in }) == 6)
+    #expect(try hello.agreedVersion(with: other { _ in }) == 7)
     #expect(try hello.agreedVersion(with: other { $0.maxVersion = 3 }) == 3)
     let older = other {
       $0.minVersion = 0
       $0.maxVersion = 9
     }
-    #expect(try hello.agreedVersion(with: older) == 6)
+    #expect(try hello.agreedVersion(with: older) == 7)
   }
 
   @Test func eachSideHearsItsOwnStampBeforeAnyRequest() throws {
