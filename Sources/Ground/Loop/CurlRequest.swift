@@ -152,7 +152,7 @@ import World
     if let size = input?.size ?? inputBytes.map({ Int64($0.bytes.count) }) {
       set(CURLOPT_UPLOAD, 1)
       unsafe ccurl_set_size(handle, CURLOPT_INFILESIZE_LARGE, curl_off_t(size))
-    } else if request.method == .post || request.method == .put {
+    } else if [.post, .put, .patch].contains(request.method) {
       set(CURLOPT_UPLOAD, 1)
       unsafe ccurl_set_size(handle, CURLOPT_INFILESIZE_LARGE, 0)
       inputBytes = ([], 0)

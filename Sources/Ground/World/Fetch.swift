@@ -18,6 +18,7 @@ public enum FetchMethod: String, Hashable, Sendable {
   case head = "HEAD"
   case put = "PUT"
   case post = "POST"
+  case patch = "PATCH"
   case delete = "DELETE"
 }
 
