@@ -18,7 +18,7 @@ from cluster import MARQUEE, address, expect, request, wait_until
 from harness import NO_AUTO_REPAIR, Skipped, running_cluster
 from strict_load import KEYSPACE, make_table, session
 
-GROUP = "durability: group\n"
+PERIODIC = "durability: periodic\n"
 SYNC_DELAY_SECONDS = 1.0
 MAX_BATCH_KILLS = 20
 
@@ -100,16 +100,16 @@ def killed_under_load(directory, configuration):
 
 
 def test_kill_minus_nine_under_load_loses_nothing_with_periodic_syncs(directory):
-    killed_under_load(directory, "")
+    killed_under_load(directory, PERIODIC)
 
 
 def test_kill_minus_nine_under_load_loses_nothing_with_group_syncs(directory):
-    killed_under_load(directory, GROUP)
+    killed_under_load(directory, "")
 
 
 def test_writes_wait_for_a_slow_sync_together_and_reads_do_not(directory):
     # A write that just misses a sync waits for two, which is all of the default timeout.
-    with running_cluster(directory, configuration=GROUP + "timeouts: {write_ms: 10000}\n") as nodes, session() as opened:
+    with running_cluster(directory, configuration="timeouts: {write_ms: 10000}\n") as nodes, session() as opened:
         make_table(opened)
         opened.execute("INSERT INTO t.kv (k, v) VALUES (-1, 'there')")
         insert = opened.prepare("INSERT INTO t.kv (k, v) VALUES (?, 'x')")
@@ -136,8 +136,8 @@ def test_writes_wait_for_a_slow_sync_together_and_reads_do_not(directory):
 
 
 def test_a_failed_sync_stops_the_node(directory):
-    for configuration in (GROUP, ""):
-        name = "group" if configuration else "periodic"
+    for configuration in ("", PERIODIC):
+        name = "periodic" if configuration else "group"
         with running_cluster(directory / name, configuration=configuration) as nodes:
             with session() as opened:
                 make_table(opened)

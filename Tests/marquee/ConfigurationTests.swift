@@ -44,7 +44,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(configuration.listen.admin == Endpoint("127.0.0.1", 10000))
     #expect(configuration.seeds == [Endpoint("127.0.0.1", 7000)])
     #expect(configuration.tokenCount == 16)
-    #expect(configuration.durability == .periodic)
+    #expect(configuration.durability == .group)
     #expect(configuration.storeOptions.database.writeBufferBytes == 32 << 20)
   }
 

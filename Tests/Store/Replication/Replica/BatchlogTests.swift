@@ -47,7 +47,10 @@ private final class LogBed {
 
   func remove(_ id: UInt64) { batchlog.remove(UUID(high: 4, low: id)) }
 
-  func commit() { bench.store.endTick() }
+  func commit() {
+    bench.store.endTick()
+    bench.timers.advance(.milliseconds(1))
+  }
 
   func pass(seconds: Int) {
     bench.timers.advance(.seconds(seconds))
@@ -61,7 +64,8 @@ private final class LogBed {
   @Test func aBatchIsAnsweredWhenItIsStoredAndGoneWhenItIsRemoved() throws {
     let bed = try LogBed()
     bed.store(1)
-    #expect(bed.answers.isEmpty)
+    bed.bench.store.endTick()
+    #expect(bed.answers.isEmpty, "it is not synced yet")
     bed.commit()
     #expect(bed.answers == [nil])
     #expect(bed.batchlog.count == 1)
@@ -77,7 +81,7 @@ private final class LogBed {
   @Test func underGroupDurabilityABatchIsAnsweredOnceItIsSynced() throws {
     let bed = try LogBed(ReplicaBench(durability: .group))
     bed.store(1)
-    bed.commit()
+    bed.bench.store.endTick()
     #expect(bed.answers.isEmpty)
     bed.bench.timers.advance(.milliseconds(2))
     #expect(bed.answers == [nil])
