@@ -23,10 +23,10 @@ rack: rack1
 # The number of token ranges (vnodes) that this node owns. Fixed at its first start.
 num_tokens: 16
 
-# When a write is acknowledged. With periodic, once it is in the log, which is synced within 100 ms: a
-# process crash loses nothing, but a power loss can lose the last writes. With group, once the log is
-# synced.
-durability: periodic
+# When a write is acknowledged. With group, once the log is synced to disk. With periodic, once it is
+# in the log, which is synced within 100 ms, so a power failure can lose the last writes to your own
+# keyspaces. The services sync their changes under either.
+durability: group
 
 # The addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at each,
 # in a subdirectory of data_directory. If empty, there is one node, at listen.address.

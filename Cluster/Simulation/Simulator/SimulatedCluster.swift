@@ -75,12 +75,12 @@ public final class SimulatedCluster {
   /// Small, so that flushes and compactions happen within a run.
   var storeOptions: StoreOptions {
     var options = StoreOptions()
+    options.durability = swarm.isGroupDurable ? .group : .periodic(Durability.syncInterval)
     guard stressesStorage else { return options }
     options.database.writeBufferBytes = 64 << 10
     options.database.blockCacheBytes = 256 << 10
     (options.scrubInterval, options.scrubPause) = (.milliseconds(200), .seconds(3))
     options.readCacheBytes = swarm.readCacheBytes
-    options.durability = swarm.isGroupDurable ? .group : .periodic(.milliseconds(100))
     options.overwriteBuckets = 64
     options.foldAtVersions = swarm.foldAtVersions
     options.maxResponseBytes = swarm.answerBytes

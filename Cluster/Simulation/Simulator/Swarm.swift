@@ -25,7 +25,7 @@ public struct Swarm: Sendable {
   private(set) var machineSize = 1
   public var factor = 3
   public var tokenCount = 4
-  public var isGroupDurable = false
+  public var isGroupDurable = true
   public var readCacheBytes = 64 << 10
   public var foldAtVersions = 8
   /// Replicas' answers end behind so many bytes.

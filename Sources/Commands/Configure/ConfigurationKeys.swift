@@ -185,9 +185,9 @@ extension ConfigurationKey {
       ConfigurationKey(
         name: "durability", kind: .durability,
         comment:
-          "When a write is acknowledged. With periodic, once it is in the log, which is synced within 100 ms: a"
-          + " process crash loses nothing, but a power loss can lose the last writes. With group, once the log is"
-          + " synced."
+          "When a write is acknowledged. With group, once the log is synced to disk. With periodic, once it is in the"
+          + " log, which is synced within 100 ms, so a power failure can lose the last writes to your own keyspaces."
+          + " The services sync their changes under either."
       ),
       ConfigurationKey(
         name: "host_addresses", kind: .addresses(\.hostAddresses),

@@ -14,7 +14,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles, profilePreferences
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
   case retention, cdnSegments, settingsComparison, indexPlans
-  case chosenSyncs, refreshRetries, orderedEdits, adoptedBackups, keptRevocations, movedEpisodes, episodeLicensors
+  case refreshRetries, orderedEdits, adoptedBackups, keptRevocations, movedEpisodes, episodeLicensors
   case checkedInvoiceNumbers, trackRemovals
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
@@ -81,7 +81,6 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .cdnSegments: (5, "Segments from a CDN, at URLs that it checks itself")
     case .settingsComparison: (5, "The comparison of all nodes' settings in marquee doctor")
     case .indexPlans: (5, "Intersected indexes, indexes within a partition, and filtered or static vector indexes")
-    case .chosenSyncs: (6, "Writes of the services that are synced, or skip the sync, whatever the durability")
     case .refreshRetries: (6, "Retries of a refresh that void the earlier answer")
     case .orderedEdits: (6, "Edits of a title that apply one after the other across nodes")
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")

@@ -13,6 +13,7 @@ import Query
 import Repair
 import Replica
 import Storage
+import Web
 import World
 
 /// Loop-bound.
@@ -133,7 +134,7 @@ final class PartFactory {
     }
     return LocalReplica(
       store: store, table: { metadata.snapshot.schema.table(id: $0) }, erasures: erasures,
-      isOnlyReplica: { self.node?.isOnlyReplica(of: $0) ?? true },
+      syncedKeyspaces: ServiceTable.keyspaces, isOnlyReplica: { self.node?.isOnlyReplica(of: $0) ?? true },
       isQuarantineReadable: { self.node?.rebuilding.refill.hasHidden ?? false })
   }
 

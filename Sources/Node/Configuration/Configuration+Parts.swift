@@ -34,7 +34,7 @@ extension Configuration {
     options.vectorBytes = memory.vectorBytes
     // The pause after each 2 MiB.
     options.scrubInterval = .seconds(2 << 10) / recovery.scrubKibibytesPerSecond
-    options.durability = durability == .group ? .group : .periodic(.milliseconds(100))
+    options.durability = durability == .group ? .group : .periodic(Storage.Durability.syncInterval)
     return options
   }
 

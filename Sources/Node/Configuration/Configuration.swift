@@ -145,7 +145,7 @@ public struct Configuration: Hashable, Sendable {
   /// Internode addresses of the nodes that order schema changes and are asked first; in the same order on all nodes.
   public var seeds: [Endpoint]
   public var tokenCount = 16
-  public var durability = Durability.periodic
+  public var durability = Durability.group
   /// Host id or address of the dead member whose place this node takes, if it is new.
   public var replacedNode: String?
   /// The addresses of this machine's nodes, if they join together. `replacedNode` may then list racks and nodes.

@@ -4,7 +4,7 @@
 // the tick's end commits it with one write and settles its ticket. LevelDB is called on the loop's thread, so before
 // a write that would wait the commit is put off and new work is refused (`admission`). Syncing happens beside the
 // loop: `periodic` settles a ticket once the log has it and asks for a sync at most every 100 ms; `group` settles it
-// once it is synced, one sync for all that came meanwhile.
+// once it is synced, one sync for all that came meanwhile. `afterSync` and `afterLogged` override that.
 //
 // A failed append leaves the log's end unknown to LevelDB: everything is refused until the database was reopened,
 // which happens by itself; reads go on meanwhile.
@@ -86,6 +86,8 @@ public final class Store {
   private var unsyncedPending: [(StorageFailure?) -> Void] = []
   /// Wait for the pending batch as its ticket does.
   private var pendingStored: [(StorageFailure?) -> Void] = []
+  /// Wait only until the log has the pending batch.
+  private var pendingLogged: [(StorageFailure?) -> Void] = []
   /// Called before a batch is written: puts in what was gathered for it (`gather`).
   public var willCommit: [() -> Void] = []
   private var syncTimer: TimerToken?
@@ -180,6 +182,7 @@ public final class Store {
     unsynced = []
     unsyncedPending = []
     pendingStored = []
+    pendingLogged = []
     postponed = [:]
     onSettled = nil
     database.kill()
@@ -215,11 +218,15 @@ public final class Store {
   }
 
   /// Puts a mutation into the pending batch. Reads see it after the tick's commit.
+  /// - Parameter skipsSync: it asks for no ticket, and so for no sync. The caller waits with `afterLogged`.
   /// - Returns: the ticket that `onSettled` will name.
   /// - Throws: `overloaded`, `closed`, or why nothing can be written.
   @discardableResult
-  public func apply(_ mutation: Mutation) throws(StorageFailure) -> UInt64 {
-    try apply(mutation.partition, incarnation: mutation.incarnation)
+  public func apply(_ mutation: Mutation, skipsSync: Bool = false) throws(StorageFailure) -> UInt64 {
+    let wasAsked = hasPending
+    let ticket = try apply(mutation.partition, incarnation: mutation.incarnation)
+    if skipsSync { hasPending = wasAsked }
+    return ticket
   }
 
   @discardableResult
@@ -288,6 +295,10 @@ public final class Store {
     pendingStored.append(done)
   }
 
+  /// Calls `done` once the log has the pending batch, or is known not to, whatever the durability. A power failure
+  /// may still lose that batch. Never called within the call.
+  public func afterLogged(_ done: @escaping (StorageFailure?) -> Void) { pendingLogged.append(done) }
+
   /// What a tick ends with: settles what was synced, commits what is pending.
   /// - Returns: whether anything was done.
   @discardableResult
@@ -306,7 +317,7 @@ public final class Store {
   /// - Returns: false when there was nothing to commit or the commit was put off.
   @discardableResult
   public func commit(mayWait: Bool = false) -> Bool {
-    guard hasPending || database.pendingOperations > 0 else { return false }
+    guard hasPending || database.pendingOperations > 0 || !pendingLogged.isEmpty else { return false }
     if let broken {
       failPending(broken)
       return true
@@ -362,18 +373,25 @@ public final class Store {
     for done in waiting { unsynced.append((write, done)) }
     let stored = pendingStored
     pendingStored = []
+    let logged = pendingLogged
+    pendingLogged = []
     switch options.durability {
     case .group:
       if wasAsked {
         unsynced.append((write, { [unowned self] failure in onSettled?(ticket, failure) }))
       }
       for done in stored { unsynced.append((write, done)) }
-      if wasAsked || !waiting.isEmpty { requestSync() }
+      if wasAsked || !waiting.isEmpty {
+        requestSync()
+      } else if !logged.isEmpty {
+        syncWithin(Durability.syncInterval)
+      }
     case .periodic(let interval):
       if waiting.isEmpty { syncWithin(interval) } else { requestSync() }
       if wasAsked { onSettled?(ticket, nil) }
       for done in stored { done(nil) }
     }
+    for done in logged { done(nil) }
   }
 
   /// LevelDB has no room: the background thread wakes the loop when it has, the timer is for the case that it
@@ -407,8 +425,9 @@ public final class Store {
     hasPending = false
     let waiting = unsyncedPending
     unsyncedPending = []
-    let stored = pendingStored
+    let stored = pendingStored + pendingLogged
     pendingStored = []
+    pendingLogged = []
     for done in waiting { done(failure) }
     if wasAsked { onSettled?(ticket, failure) }
     for done in stored { done(failure) }
@@ -488,6 +507,8 @@ public final class Store {
     }
   }
 
+  public var durability: Durability { options.durability }
+
   /// The number of the last batch that was written, and of the last that is on disk.
   public var lastWrite: UInt64 { database.written }
   public var lastSyncedWrite: UInt64 { database.synced }
@@ -512,10 +533,11 @@ public final class Store {
   }
 
   private func failUnsynced(_ failure: StorageFailure) {
-    let waiting = unsynced.map(\.done) + unsyncedPending + pendingStored
+    let waiting = unsynced.map(\.done) + unsyncedPending + pendingStored + pendingLogged
     unsynced = []
     unsyncedPending = []
     pendingStored = []
+    pendingLogged = []
     for done in waiting { done(failure) }
   }
 

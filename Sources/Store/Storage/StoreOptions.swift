@@ -8,11 +8,14 @@ public enum Durability: Hashable, Sendable {
   case periodic(Duration)
   /// Once it is synced.
   case group
+
+  /// How soon a node syncs writes for which nothing waits.
+  public static let syncInterval = Duration.milliseconds(100)
 }
 
 public struct StoreOptions: Sendable {
   public var database = DatabaseOptions()
-  public var durability = Durability.periodic(.milliseconds(100))
+  public var durability = Durability.periodic(Durability.syncInterval)
   /// What may wait for the next commit, bytes; over it writes are refused. More than the largest mutation, or what
   /// comes behind one would be.
   public var maxPendingBytes = 32 << 20

@@ -32,10 +32,10 @@ public final class ViewerRun {
     var random = SeededGenerator(seed: ~seed)
     var swarm = Swarm()
     swarm.workloads = [Self.name]
-    swarm.isGroupDurable = random.oneIn(3)
+    let stressesStorage = random.oneIn(3)
     report = RunReport(seed: seed, swarm: swarm)
     let cluster = SimulatedCluster(seed: seed, swarm: swarm)
-    cluster.stressesStorage = swarm.isGroupDurable
+    cluster.stressesStorage = stressesStorage
     cluster.network.acceptsWhilePaused = true
     if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
     var playback = PlaybackSettings()

@@ -52,7 +52,7 @@ final class EventWriter {
       guard error.saysSchemaIsMissing, plan.isInUse else { throw error }
       return try await keepForRecounts(rows, places, partitions)
     }
-    _ = try await session.execute(rows)
+    _ = try await session.skippingSync.execute(rows)
     let isUnsure = RequestContext.hasLackedQuorum
     let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0, of: shard)) }
     try await queues.post(missed.map { SumTask.count($0, needsAllReplicas: isUnsure) })

@@ -55,7 +55,7 @@ public final class StreamLeases {
   func extend(_ id: UUID, endingAt end: Int64, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     guard isReliable(), clock.wallMilliseconds < end else { return false }
     let statement = Self.statement(id, until: until, keptSeconds: keptSeconds)
-    return try await session.writeAtQuorum(statement, isSparse: true) && clock.wallMilliseconds < end
+    return try await session.skippingSync.writeAtQuorum(statement, isSparse: true) && clock.wallMilliseconds < end
   }
 
   /// Copies a lease that a lightweight transaction has renewed, for media servers to read.

@@ -38,6 +38,7 @@ public final class EngineRunner: StatementRunner {
     }
     query.deadline = options.deadline
     query.isSparse = options.isSparse
+    query.skipsSync = options.skipsSync
     do throws(QueryFailure) {
       if let deadline = options.deadline, engine.clock.now >= deadline {
         throw .request(.overloaded("the request's deadline has passed"))

@@ -358,6 +358,7 @@ extension QueryEngine {
       keyspace: keyspace, mutations: mutations, consistency: options.consistency,
       kind: mutations.count > 1 ? .unloggedBatch : .simple, trace: options.trace)
     request.isSparse = options.isSparse
+    request.skipsSync = options.skipsSync
     options.trace?.record("Determining replicas for mutation")
     var completion = completion
     if let writeWatch { completion = writeWatch.telling(mutations, by: options.principal, completion) }

@@ -100,6 +100,7 @@ public struct QueryOptions {
   public var origin: RequestOrigin?
   /// As in `SessionOptions`.
   var isSparse = false
+  var skipsSync = false
   /// Takes the notes where the request is traced; made by the engine.
   var trace: RequestTrace?
 }

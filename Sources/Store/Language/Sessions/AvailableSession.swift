@@ -64,6 +64,9 @@ public final class AvailableSession {
     AvailableSession(session.sharingScans, clock, wholeUntil, shared)
   }
 
+  /// As `Session.skippingSync`.
+  public var skippingSync: AvailableSession { AvailableSession(session.skippingSync, clock, wholeUntil, shared) }
+
   /// For what must never be wrong.
   public var strong: StrongSession { StrongSession(session: session) }
 

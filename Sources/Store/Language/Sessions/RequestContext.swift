@@ -47,7 +47,11 @@ public final class RequestContext {
   /// Whether the store writes down what it does for the request.
   public let isTraced: Bool
   /// Nil: as long as it takes.
-  public let deadline: Instant?
+  public private(set) var deadline: Instant?
+  /// The request changes what a person has stored. From its first write on it has no deadline, and is never abandoned,
+  /// so that it does not stop halfway.
+  public var isChange = false
+  private var hasBegunChange = false
   /// For its reads on all replicas, and its work on other threads.
   public let priority: Priority
   /// The node is overloaded, so a handler that has a cheaper answer should give it.
@@ -80,8 +84,14 @@ public final class RequestContext {
   /// Whether something of what the running task has read or written so far was left to a single replica.
   public static var hasLackedQuorum: Bool { if case .one? = current?.servedLevel { true } else { false } }
 
-  /// Whether nobody waits for the answer any more.
-  public func isAbandoned(now: Instant) -> Bool { hasClientLeft || now >= (deadline ?? .never) }
+  /// Whether its remaining work can be dropped, because no client waits for the answer.
+  public func isAbandoned(now: Instant) -> Bool { !hasBegunChange && (hasClientLeft || now >= (deadline ?? .never)) }
+
+  func willRun(_ cql: String) {
+    guard isChange, !hasBegunChange, !cql.hasPrefix("SELECT") else { return }
+    hasBegunChange = true
+    deadline = nil
+  }
 
   func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
 }

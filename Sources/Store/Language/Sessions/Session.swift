@@ -24,6 +24,8 @@ public struct SessionOptions {
   /// For a write at `QUORUM` or `LOCAL_QUORUM` that is soon overwritten: remote replicas that the level does not need
   /// may never get it. An external store ignores this.
   public var isSparse = false
+  /// Set by `Session.skippingSync`.
+  public internal(set) var skipsSync = false
 
   public init(
     consistency: Consistency = .localQuorum, pageSize: Int? = nil, pagingState: [UInt8]? = nil,
@@ -69,33 +71,39 @@ public final class Session {
   let runner: any StatementRunner
   private let principal: Principal
   private let sharing: Sharing?
+  private let skipsSync: Bool
 
   /// - Parameter principal: for whom its statements run.
   public convenience init(runner: any StatementRunner, principal: Principal) {
-    self.init(runner: runner, principal: principal, sharing: nil)
+    self.init(runner: runner, principal: principal, sharing: nil, skipsSync: false)
   }
 
-  private init(runner: any StatementRunner, principal: Principal, sharing: Sharing?) {
+  private init(runner: any StatementRunner, principal: Principal, sharing: Sharing?, skipsSync: Bool) {
     self.runner = runner
     self.principal = principal
     self.sharing = sharing
+    self.skipsSync = skipsSync
   }
 
   var isStoreExternal: Bool { runner.isStoreExternal }
 
   /// A session for somebody else: a service acts for a viewer.
   public func acting(for principal: Principal) -> Session {
-    Session(runner: runner, principal: principal, sharing: sharing)
+    Session(runner: runner, principal: principal, sharing: sharing, skipsSync: skipsSync)
   }
 
   /// A session for rows that many nodes read alike (`SharedReads`). Its reads skip the principal's permissions.
   /// - Parameter maxAge: how long before the call a read may have begun. Zero sees every acknowledged write.
   public func sharing(maxAge: Duration) -> Session {
-    Session(runner: runner, principal: principal, sharing: .reads(maxAge: maxAge))
+    Session(runner: runner, principal: principal, sharing: .reads(maxAge: maxAge), skipsSync: skipsSync)
   }
 
   /// The same for scans that all nodes may begin at once. A page may be as old as `Sharing.maxPageAge`.
-  var sharingScans: Session { Session(runner: runner, principal: principal, sharing: .scans) }
+  var sharingScans: Session { Session(runner: runner, principal: principal, sharing: .scans, skipsSync: skipsSync) }
+
+  /// A session whose plain writes do not wait for a sync, so a power failure may lose the last of them. It is only for
+  /// playing positions, leases and player events. An external store ignores this.
+  var skippingSync: Session { Session(runner: runner, principal: principal, sharing: sharing, skipsSync: true) }
 
   /// Runs one statement; `completion` is called once, on this loop.
   public func execute(
@@ -104,6 +112,8 @@ public final class Session {
   ) {
     var options = options
     options.sharing = sharing
+    options.skipsSync = skipsSync
+    options.context?.willRun(cql)
     runner.run(cql, values, options, for: principal, completion: completion)
   }
 

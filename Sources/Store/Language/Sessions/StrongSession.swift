@@ -78,6 +78,9 @@ public final class StrongSession {
     }
   }
 
+  /// As `Session.skippingSync`.
+  public var skippingSync: StrongSession { StrongSession(session: session.skippingSync) }
+
   /// Writes without a condition. Every later `read` sees it.
   /// - Parameter isSparse: as in `SessionOptions`.
   /// - Returns: false if too few replicas are up or can write.

@@ -16,31 +16,37 @@ public struct WriteDate: Equatable, Sendable {
 
   public func encode(to writer: inout ByteWriter) { writer.varint(UInt64(max(0, seconds)) << 1 | (isCopy ? 1 : 0)) }
 
-  /// Reads the date that ends a message; nil if the sender's release writes none.
-  public static func trailing(in reader: inout ByteReader) throws(DecodeError) -> WriteDate? {
+  /// Reads the date that follows a mutation; nil if the sender's release writes none.
+  static func trailing(in reader: inout ByteReader) throws(DecodeError) -> WriteDate? {
     if reader.isAtEnd { return nil }
     let value = try reader.varint()
     return WriteDate(seconds: Int64(value >> 1), isCopy: value & 1 == 1)
   }
 }
 
-/// A mutation as it is sent to a replica. Releases that know no dates ignore the bytes after the mutation.
+/// A mutation as it is sent to a replica. A release ignores the trailing bytes that it does not know.
 public struct DatedMutation: ByteCodable, Equatable, Sendable {
   public var mutation: Mutation
   public var date: WriteDate?
+  /// The replica answers once its log has the write, without waiting for a sync. It is only sent with a date.
+  public var skipsSync: Bool
 
-  public init(_ mutation: Mutation, date: WriteDate?) {
+  public init(_ mutation: Mutation, date: WriteDate?, skipsSync: Bool = false) {
     self.mutation = mutation
     self.date = date
+    self.skipsSync = skipsSync
   }
 
   public func encode(to writer: inout ByteWriter) {
     mutation.encode(to: &writer)
-    date?.encode(to: &writer)
+    guard let date else { return }
+    date.encode(to: &writer)
+    if skipsSync { writer.uint8(1) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     mutation = try Mutation(from: &reader)
     date = try WriteDate.trailing(in: &reader)
+    skipsSync = reader.isAtEnd ? false : try reader.uint8() == 1
   }
 }

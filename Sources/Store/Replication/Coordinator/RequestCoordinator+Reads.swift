@@ -170,8 +170,10 @@ extension RequestCoordinator {
     var left = partitions.count
     var failure: PeerFailure?
     for partition in partitions {
+      // A read never waits for a sync. The replicas that acknowledged these rows have them on disk.
       let mutation = OutgoingMutation(
-        Mutation(table: command.table, incarnation: command.incarnation, partition: partition), date: date)
+        Mutation(table: command.table, incarnation: command.incarnation, partition: partition), date: date,
+        skipsSync: true)
       mutation.isForeign = true
       transport.apply(mutation, at: hostID) { [self] outcome in
         left -= 1

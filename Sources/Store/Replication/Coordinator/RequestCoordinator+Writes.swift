@@ -53,8 +53,11 @@ extension RequestCoordinator {
     guard !request.mutations.isEmpty else { return completion(nil) }
     let id = nextRequest()
     let date = request.date ?? WriteDate(seconds: nowSeconds)
-    var outgoing = [OutgoingMutation(request.mutations[0], date: date)]
-    for index in 1..<request.mutations.count { outgoing.append(OutgoingMutation(request.mutations[index], date: date)) }
+    let skipsSync = request.skipsSync
+    var outgoing = [OutgoingMutation(request.mutations[0], date: date, skipsSync: skipsSync)]
+    for index in 1..<request.mutations.count {
+      outgoing.append(OutgoingMutation(request.mutations[index], date: date, skipsSync: skipsSync))
+    }
     writing[SerialKey(id)] = Writing(
       keyspace: request.keyspace, mutations: outgoing, tries: tries,
       isAny: request.consistency == .any, trace: request.trace, completion: completion, settled: settled)
@@ -132,7 +135,7 @@ extension RequestCoordinator {
       var again = WriteRequest(
         keyspace: written.keyspace, mutations: written.mutations.map(\.mutation), consistency: consistency, kind: kind,
         trace: written.trace)
-      again.date = written.mutations.first?.date
+      again.date = written.mutations.first?.dated.date
       let isAsked = askAgain(behind: refusals, tries: written.tries) { [self, again] in
         begin(again, tries: written.tries + 1, completion: completion)
       }

@@ -14,6 +14,8 @@ public struct WriteRequest {
   public var trace: RequestTrace?
   /// Whether it may be a `SparseWrite`.
   public var isSparse = false
+  /// As in `DatedMutation`.
+  public var skipsSync = false
   /// When the mutations were made; nil: now.
   var date: WriteDate?
 
@@ -55,23 +57,22 @@ public struct ReadRequest {
 
 /// A mutation on its way: encoded once, however many replicas it goes to.
 public final class OutgoingMutation {
-  public let mutation: Mutation
-  public let date: WriteDate?
-  /// As `DatedMutation.encode` writes it; made when the first peer needs it.
+  public let dated: DatedMutation
+  /// Made when the first peer needs it.
   public private(set) lazy var encoded: [UInt8] = {
-    var writer = ByteWriter(reserving: 80 + mutation.partition.byteCount)
-    mutation.encode(to: &writer)
-    date?.encode(to: &writer)
+    var writer = ByteWriter(reserving: 80 + dated.mutation.partition.byteCount)
+    dated.encode(to: &writer)
     return writer.take()
   }()
 
   /// What other replicas sent is in it, as they sent it.
   public var isForeign = false
 
-  public init(_ mutation: Mutation, date: WriteDate? = nil) {
-    self.mutation = mutation
-    self.date = date
+  public init(_ mutation: Mutation, date: WriteDate? = nil, skipsSync: Bool = false) {
+    dated = DatedMutation(mutation, date: date, skipsSync: skipsSync)
   }
+
+  public var mutation: Mutation { dated.mutation }
 }
 
 /// The way to replicas, this node's own included. Completions run on the loop, once each, never within the call.

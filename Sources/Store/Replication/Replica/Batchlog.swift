@@ -2,7 +2,7 @@
 // coordinator that dies in the middle never says that its batch is done; then this node finishes it, at the
 // timestamps it was made with: what a replica has already, it has not twice.
 //
-// Records are this node's own in Storage, committed with the tick's batch and acknowledged as the durability has it:
+// Records are this node's own in Storage, committed with the tick's batch and acknowledged once it is synced:
 // key "batch", id; value: `BatchRecord`. In memory there is what is due when. A batch falls due at twice the write
 // timeout after it came, or after this node's start: its coordinator has given up by then.
 //
@@ -132,8 +132,7 @@ public final class Batchlog {
 
   // MARK: For coordinators
 
-  /// Keeps a batch. The completion comes once, later, when it is stored, as the durability has it, or is known not to
-  /// be.
+  /// Keeps a batch. The completion comes once, later, when it is synced, or is known not to be.
   /// - Parameter body: its mutations as `LoggedBatch.encodeMutations` writes them.
   /// - Throws: what is refused at once; then nothing completes.
   public func store(
@@ -149,7 +148,7 @@ public final class Batchlog {
     do throws(StorageFailure) { try store.putLocal(Self.key(id), record) } catch { throw PeerFailure(error) }
     add(id, bytes: record.count)
     if let writeLog, writeLog.isActive { writeLog.note(batch: id, body: body) }
-    store.afterStored { [weak self] failure in
+    store.afterSync { [weak self] failure in
       guard let self else { return }
       if let failure {
         _ = take(id)

@@ -13,15 +13,13 @@ struct ForwardedWrite: ByteCodable {
 
   /// Whom to pass it on to.
   var others: [UUID]
-  var mutation: Mutation
-  /// Read from `encoded` by the node that receives it.
-  private(set) var date: WriteDate?
+  var write: DatedMutation
   /// As `DatedMutation.encode` writes it: it is passed on as it came.
   var encoded: [UInt8]
 
-  init(to others: [UUID], mutation: Mutation, encoded: [UInt8]) {
+  init(to others: [UUID], write: DatedMutation, encoded: [UInt8]) {
     self.others = others
-    self.mutation = mutation
+    self.write = write
     self.encoded = encoded
   }
 
@@ -35,8 +33,7 @@ struct ForwardedWrite: ByteCodable {
     others = []
     for _ in 0..<(try reader.count(max: Self.maxHosts)) { others.append(try reader.uuid()) }
     encoded = reader.rest().copied()
-    mutation = try Mutation(from: &reader)
-    date = try WriteDate.trailing(in: &reader)
+    write = try DatedMutation(from: &reader)
   }
 }
 

@@ -33,6 +33,8 @@ public final class LocalReplica {
   let store: Store
   private let table: (UUID) -> Table?
   private let erasures: Erasures
+  /// Those whose writes must wait for a sync that the store's durability does not give them.
+  private let syncedKeyspaces: [String]
   private let isOnlyReplica: (ReadCommand) -> Bool
   private let isQuarantineReadable: () -> Bool
   /// By rising ticket; there are few, and an array costs no hashing.
@@ -49,16 +51,18 @@ public final class LocalReplica {
 
   /// - Parameters:
   ///   - table: looks a table up in the current schema.
+  ///   - syncedKeyspaces: their writes are synced whatever the store's durability.
   ///   - isOnlyReplica: whether a command reaches rows that are missing here, and that no other node has.
   ///   - isQuarantineReadable: false while the node does not know which quarantined entries may be rows that others
   ///     have purged.
   public init(
-    store: Store, table: @escaping (UUID) -> Table?, erasures: Erasures, isOnlyReplica: @escaping (ReadCommand) -> Bool,
-    isQuarantineReadable: @escaping () -> Bool
+    store: Store, table: @escaping (UUID) -> Table?, erasures: Erasures, syncedKeyspaces: [String] = [],
+    isOnlyReplica: @escaping (ReadCommand) -> Bool, isQuarantineReadable: @escaping () -> Bool
   ) {
     self.store = store
     self.table = table
     self.erasures = erasures
+    self.syncedKeyspaces = store.durability == .group ? [] : syncedKeyspaces
     self.isOnlyReplica = isOnlyReplica
     self.isQuarantineReadable = isQuarantineReadable
     store.onSettled = { [unowned self] ticket, failure in settle(ticket, failure) }
@@ -68,9 +72,12 @@ public final class LocalReplica {
     // Nobody waits for a tick in which the node wrote for itself alone: hints, batches, its record.
     guard let index = waiting.firstIndex(where: { $0.ticket == ticket }) else { return }
     let completions = waiting.remove(at: index).completions
-    let outcome: Result<Acknowledgement, PeerFailure> =
-      failure.map { .failure(PeerFailure($0)) } ?? .success(Acknowledgement())
+    let outcome = Self.outcome(failure)
     for completion in completions { completion(outcome) }
+  }
+
+  private static func outcome(_ failure: StorageFailure?) -> Result<Acknowledgement, PeerFailure> {
+    failure.map { .failure(PeerFailure($0)) } ?? .success(Acknowledgement())
   }
 
   /// - Throws: where what is asked of the table cannot be answered here.
@@ -101,10 +108,11 @@ public final class LocalReplica {
   ///   - date: nil if it cannot be too old.
   ///   - isOwn: this node has made it of a client's statement, and need not look at it again.
   ///   - decidedSeconds: when it was first proposed, if it is a lightweight transaction.
+  ///   - skipsSync: it counts as stored once the log has it.
   /// - Throws: what is refused at once; then nothing completes.
   public func apply(
     _ mutation: Mutation, date: WriteDate? = nil, isOwn: Bool = false, decidedSeconds: Int64? = nil,
-    completion: @escaping Call<Mutation, Acknowledgement>.Completion
+    skipsSync: Bool = false, completion: @escaping Call<Mutation, Acknowledgement>.Completion
   ) throws(PeerFailure) {
     let table = try known(mutation.table, mutation.incarnation)
     if isOwn { assert((try? mutation.check(table)) != nil, "a write that could not be read again: \(mutation)") }
@@ -121,7 +129,8 @@ public final class LocalReplica {
     }
     onOperation?(mutation.table, mutation.partition.key, 1)
     do throws(StorageFailure) {
-      let ticket = try store.apply(table.droppedColumns.isEmpty ? mutation : withoutDropped(mutation, of: table))
+      let ticket = try store.apply(
+        table.droppedColumns.isEmpty ? mutation : withoutDropped(mutation, of: table), skipsSync: skipsSync)
       // Without a date, what this node makes itself is streamed from other replicas.
       if let writeLog, writeLog.isActive, !(date?.isCopy ?? isOwn) {
         writeLog.note(mutation, seconds: decidedSeconds ?? date?.seconds)
@@ -131,6 +140,8 @@ public final class LocalReplica {
         store.eraser.erase(mutation.partition.key, incarnation: mutation.incarnation)
         try erasures.note(table, mutation.partition)
       }
+      if skipsSync { return store.afterLogged { completion(Self.outcome($0)) } }
+      if syncedKeyspaces.contains(table.keyspace) { return store.afterSync { completion(Self.outcome($0)) } }
       if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket { waiting.append((ticket, [])) }
       waiting[waiting.count - 1].completions.append(completion)
     } catch { throw PeerFailure(error) }

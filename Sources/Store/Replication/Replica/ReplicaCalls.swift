@@ -76,9 +76,9 @@ public final class ReplicaCalls {
   }
 
   private func serve() {
-    write.serve { [unowned self] in apply($0.mutation, $0.date, $1, $2) }
+    write.serve { [unowned self] in apply($0, $1, $2) }
     // What was missed is welcome from whoever has it.
-    handOver.serve { [unowned self] hint, _, answer in apply(hint.mutation, hint.date, localHostID, answer) }
+    handOver.serve { [unowned self] hint, _, answer in apply(hint, localHostID, answer) }
     for (data, digest, lane) in [(read, readDigest, Lane.requests), (fetch, fetchDigest, .bulk)] {
       data.serve { [unowned self] in read($0, $1, lane, $2) }
       digest.serve { [unowned self] command, from, answer in read(command, from, lane) { answer($0.map(\.digest)) } }
@@ -89,19 +89,19 @@ public final class ReplicaCalls {
       for hostID in forwarded.others {
         write.ask(encoded: forwarded.encoded, of: hostID) { answer(.success(ForwardAnswer(hostID, $0))) }
       }
-      apply(forwarded.mutation, forwarded.date, from) { [localHostID] in
+      apply(forwarded.write, from) { [localHostID] in
         answer(.success(ForwardAnswer(localHostID, $0)))
       }
     }
   }
 
   private func apply(
-    _ mutation: Mutation, _ date: WriteDate?, _ asker: UUID, isOwn: Bool = false,
+    _ write: DatedMutation, _ asker: UUID, isOwn: Bool = false,
     _ answer: @escaping Call<Mutation, Acknowledgement>.Completion
   ) {
     do throws(PeerFailure) {
       try check(asker)
-      try replica.apply(mutation, date: date, isOwn: isOwn, completion: answer)
+      try replica.apply(write.mutation, date: write.date, isOwn: isOwn, skipsSync: write.skipsSync, completion: answer)
     } catch {
       answer(.failure(refused(error, asker)))
     }
@@ -176,7 +176,7 @@ extension ReplicaCalls: ReplicaTransport {
       }
     }
     tickEnd.begin()
-    apply(mutation.mutation, mutation.date, hostID, isOwn: !mutation.isForeign) { [tickEnd] outcome in
+    apply(mutation.dated, hostID, isOwn: !mutation.isForeign) { [tickEnd] outcome in
       if tickEnd.isWithinCall { tickEnd.wait { completion(outcome) } } else { completion(outcome) }
     }
     tickEnd.end()
@@ -215,8 +215,7 @@ extension ReplicaCalls: ReplicaTransport {
     _ mutation: OutgoingMutation, through hostIDs: [UUID],
     completion: @escaping (UUID, Result<Acknowledgement, PeerFailure>) -> Void
   ) {
-    let forwarded = ForwardedWrite(
-      to: Array(hostIDs.dropFirst()), mutation: mutation.mutation, encoded: mutation.encoded)
+    let forwarded = ForwardedWrite(to: Array(hostIDs.dropFirst()), write: mutation.dated, encoded: mutation.encoded)
     let askDirectly = { [self] (host: UUID) in apply(mutation, at: host) { completion(host, $0) } }
     let awaited = ForwardWait(hostIDs, askDirectly: askDirectly, completion)
     forward.ask(forwarded, of: hostIDs[0]) { awaited.take($0) }

@@ -505,7 +505,8 @@ public final class SerialReplica {
       return completion(.success(Acknowledgement()))
     }
     let mutation = Self.mutation(proposal, entry.place)
-    try replica.apply(mutation, decidedSeconds: proposal.origin.seconds) { [self] outcome in
+    // A quorum has synced the proposal. If a power failure takes these rows, it is accepted but not committed again.
+    try replica.apply(mutation, decidedSeconds: proposal.origin.seconds, skipsSync: true) { [self] outcome in
       if case .success = outcome { written(entry) } else { written(entry, isStored: false) }
       completion(outcome)
     }

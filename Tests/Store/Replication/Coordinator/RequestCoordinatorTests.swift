@@ -50,7 +50,7 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
   ) {
     log.append("apply \(mutation.mutation.partition.key.bytes) at \(hostID.low)")
     applies.append((hostID, completion))
-    dates.append(mutation.date)
+    dates.append(mutation.dated.date)
   }
 
   func forward(

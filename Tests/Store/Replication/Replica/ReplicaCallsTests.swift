@@ -181,6 +181,8 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
       bed.calls.storeBatch(batch, at: node.host) { answers.append($0) }
       #expect(answers.isEmpty)
       bed.net.pump()
+      bed.net.timers.advance(.milliseconds(1))
+      bed.net.pump()
       #expect(answers == [.success(Acknowledgement())])
       #expect(node.batchlog.count == 1)
       bed.calls.removeBatch(batch.id, at: node.host)
@@ -231,7 +233,8 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
       let end = ReadCursor(key: mutation.partition.key, clustering: clustering)
       #expect(codingProblem(of: ReadResponse(partitions: [], hasMore: true, statedEnd: end)) == nil)
     }
-    #expect(codingProblem(of: ForwardedWrite(to: hosts, mutation: mutation, encoded: mutation.encoded)) == nil)
+    let write = DatedMutation(mutation, date: nil)
+    #expect(codingProblem(of: ForwardedWrite(to: hosts, write: write, encoded: write.encoded)) == nil)
     #expect(codingProblem(of: ForwardAnswer(hosts[0], .success(Acknowledgement()))) == nil)
     #expect(codingProblem(of: ForwardAnswer(hosts[0], .failure(.failed("full")))) == nil)
     #expect(codingProblem(of: KeptBatch(id: hosts[0], body: [1, 2, 3]), isSelfContained: false) == nil)

@@ -18,10 +18,10 @@ extension PartitionKey {
 }
 
 extension LocalReplica {
-  convenience init(store: Store, of table: Table, isPersonal: Bool = false) {
+  convenience init(store: Store, of table: Table, isPersonal: Bool = false, syncedKeyspaces: [String] = []) {
     self.init(
       store: store, table: { $0 == table.id ? table : nil },
-      erasures: .init(applies: { _ in isPersonal }, note: { _, _ in }),
+      erasures: .init(applies: { _ in isPersonal }, note: { _, _ in }), syncedKeyspaces: syncedKeyspaces,
       isOnlyReplica: { _ in false }, isQuarantineReadable: { true })
   }
 }
@@ -101,6 +101,46 @@ final class ReplicaBench {
     bench.store.endTick()
     #expect(answers == [nil])
     #expect(try bench.read(1) == 1)
+  }
+
+  @Test(arguments: [Durability.group, .periodic(.seconds(10))], [false, true])
+  func aServicesWriteIsSyncedUnlessItSkipsTheSync(durability: Durability, skipsSync: Bool) throws {
+    let bench = try ReplicaBench(durability: durability)
+    bench.replica = LocalReplica(store: bench.store, of: bench.table, syncedKeyspaces: ["ks"])
+    var isAcknowledged = false
+    try bench.replica.apply(bench.mutation(1), skipsSync: skipsSync) { isAcknowledged = (try? $0.get()) != nil }
+    bench.store.endTick()
+    #expect(isAcknowledged == skipsSync)
+    bench.timers.advance(.milliseconds(2))
+    #expect(isAcknowledged)
+    bench.store.kill()
+    bench.disk.losePower()
+    try bench.reopen()
+    #expect(try bench.read(1) == (skipsSync ? 0 : 1))
+  }
+
+  @Test func aWriteThatSkipsTheSyncTakesItFromNoOtherAndIsSyncedSoon() throws {
+    let bench = try ReplicaBench(durability: .group)
+    var acknowledged: [UInt8] = []
+    for number: UInt8 in [1, 2] {
+      try bench.replica.apply(bench.mutation(number), skipsSync: number == 2) { _ in acknowledged.append(number) }
+    }
+    bench.store.endTick()
+    #expect(acknowledged == [2])
+    bench.timers.advance(.milliseconds(2))
+    #expect(acknowledged == [2, 1])
+    try bench.replica.apply(bench.mutation(3), skipsSync: true) { _ in }
+    bench.store.endTick()
+    bench.timers.advance(.milliseconds(150))
+    bench.store.kill()
+    bench.disk.losePower()
+    try bench.reopen()
+    #expect(try [bench.read(1), bench.read(2), bench.read(3)] == [1, 1, 1])
+  }
+
+  @Test(arguments: [false, true]) func aReplicaLearnsWhetherAWriteSkipsTheSync(skipsSync: Bool) throws {
+    let write = DatedMutation(try ReplicaBench().mutation(1), date: WriteDate(seconds: 9), skipsSync: skipsSync)
+    #expect(try write.encoded.withReader { try DatedMutation(from: &$0) } == write)
   }
 
   @Test func whatATruncateTookAwayIsRefused() throws {
