@@ -2,7 +2,7 @@
 //
 // Handlers are `async` and take their time; the connection may be gone before they answer. So a handler holds an
 // exchange and not the connection: when the connection ends the exchange is cut off, its pending read of the body
-// fails, its task is marked as cancelled, and the answer goes nowhere.
+// fails, and the answer goes nowhere. Only the task of a GET or a HEAD is cancelled: a change runs to its end.
 
 import Base
 import HTTP
@@ -195,9 +195,14 @@ final class HTTPConnection: StreamHandler {
       let exchange = HTTPExchange(admitted, connection: self)
       self.exchange = exchange
       let body = RequestBody { completion in exchange.pull(completion) }
+      let isChange = admitted.route.method != .get
+      if isChange { listener.changeBegan() }
       listener.dispatcher.serve(
         admitted, head, body: body, local: stream.local, peer: stream.peer, isSecure: isSecure,
-        answer: exchange.answer, started: { exchange.task = $0 })
+        answer: { [listener] response in
+          exchange.answer(response)
+          if isChange { listener.changeEnded() }
+        }, started: { if !isChange { exchange.cancellableTask = $0 } })
     }
   }
 
@@ -297,7 +302,7 @@ private final class HTTPExchange {
   private var connection: HTTPConnection?
   private var completion: RequestBody.Completion?
   let request: AdmittedRequest
-  var task: SpawnedTask?
+  var cancellableTask: SpawnedTask?
 
   init(_ request: AdmittedRequest, connection: HTTPConnection) {
     self.request = request
@@ -306,7 +311,7 @@ private final class HTTPExchange {
 
   func pull(_ completion: @escaping RequestBody.Completion) {
     guard let connection else {
-      completion(.failure(Self.gone))
+      completion(.failure(.connectionClosed))
       return
     }
     precondition(self.completion == nil, "a body is read by two at once")
@@ -329,9 +334,7 @@ private final class HTTPExchange {
   func cutOff() {
     connection = nil
     request.noteClientLeft()
-    deliver(.failure(Self.gone))
-    task?.cancel()
+    deliver(.failure(.connectionClosed))
+    cancellableTask?.cancel()
   }
-
-  private static let gone = HTTPRefusal(400, "the connection was closed")
 }

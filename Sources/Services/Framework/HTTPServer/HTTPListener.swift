@@ -33,6 +33,8 @@ public final class HTTPListener {
   private var places: ConnectionPlaces
   private(set) var isDraining = false
   private var isStopping = false
+  /// Handlers of requests other than GET, which may outlive their connections.
+  private var runningChanges = 0
   private var onStopped: (() -> Void)?
 
   public init(dispatcher: Dispatcher, world: World, limits: HTTPLimits = HTTPLimits(), maxConnections: Int = 1024) {
@@ -130,7 +132,14 @@ public final class HTTPListener {
     givingWay.remove(connection.number)
     expendable.remove(connection.number)
     places.leave(connection.number)
-    if isStopping, connections.isEmpty { stopped() }
+    stopIfIdle()
+  }
+
+  func changeBegan() { runningChanges += 1 }
+
+  func changeEnded() {
+    runningChanges -= 1
+    stopIfIdle()
   }
 
   /// Prepares for `stop`. A load balancer cannot repeat a POST that crosses the closing of its connection. So for a
@@ -150,16 +159,17 @@ public final class HTTPListener {
   }
 
   /// Takes no more connections, ends the idle ones, lets the others answer what they began. `completion` is called
-  /// when the last has ended; the caller bounds how long it waits.
+  /// when the last has ended, and so have changes whose clients have left; the caller bounds how long it waits.
   public func stop(completion: @escaping () -> Void) {
     isStopping = true
     onStopped = completion
     stopListening()
     for (_, connection) in connections.sorted(by: { $0.key < $1.key }) { connection.shutDown() }
-    if connections.isEmpty { stopped() }
+    stopIfIdle()
   }
 
-  private func stopped() {
+  private func stopIfIdle() {
+    guard isStopping, connections.isEmpty, runningChanges == 0 else { return }
     let completion = onStopped
     onStopped = nil
     completion?()

@@ -223,6 +223,8 @@ public final class Dispatcher {
     var response: WebResponse
     do {
       response = try await handle(admitted, &request)
+    } catch is CancellationError where admitted.context.hasClientLeft {
+      response = HTTPRefusal.connectionClosed.problem.response
     } catch {
       admitted.context.thrown = error
       response = Problem(error).response
@@ -260,12 +262,14 @@ public final class Dispatcher {
         try values["profile_id"].uuid(), of: account, admitted.route.lookup, now: clock.now)
     }
     try await options.filters?.pass(request, of: admitted.route.operation)
-    guard admitted.route.isRepeatable, let repeated = options.repeated,
-      let key = request.head.value(of: "idempotency-key")
-    else {
+    func run(_ request: WebRequest) async throws -> WebResponse {
+      admitted.context.isChange = admitted.route.changesUserData
       return try await admitted.route.handler(request)
     }
-    return try await repeated.answer(key, to: request, of: admitted.route.operation, run: admitted.route.handler)
+    guard admitted.route.isRepeatable, let repeated = options.repeated,
+      let key = request.head.value(of: "idempotency-key")
+    else { return try await run(request) }
+    return try await repeated.answer(key, to: request, of: admitted.route.operation, run: run)
   }
 
   private func readBody(of request: inout WebRequest, for route: Route) async throws {

@@ -27,6 +27,8 @@ extension Problem: ProblemConvertible {
 /// What the parser refused.
 extension HTTPRefusal: ProblemConvertible {
   public var problem: Problem { Problem(status, "request", ResponseHead.reason(status), reason) }
+
+  public static let connectionClosed = HTTPRefusal(400, "the connection was closed")
 }
 
 /// What the store says, without its words: they may hold data.

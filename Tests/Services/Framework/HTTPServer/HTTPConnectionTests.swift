@@ -107,6 +107,7 @@ private final class HTTPTestWire: Wire {
 private final class HTTPSetup {
   let wire = HTTPTestWire()
   let loop: TestLoop
+  let dispatcher: Dispatcher
   let listener: HTTPListener
   private var pipes: [Pipe] = []
   var waiting: [(WebResponse) -> Void] = []
@@ -115,52 +116,60 @@ private final class HTTPSetup {
   init(limits: HTTPLimits = HTTPLimits(), maxConnections: Int = 10) throws {
     loop = TestLoop(wire: wire)
     let box = Box()
-    let table = RouteTable([
-      Route(.get, "/now", access: .open, operation: "now", summary: "", answers: []) { _ in
-        WebResponse(200, contentType: "text/plain", bytes: [UInt8]("now".utf8))
-      },
-      Route(.get, "/later/{name}", access: .open, operation: "later", summary: "", answers: []) { request in
-        let name = request.parameters["name"] ?? ""
-        let response: WebResponse = await suspend { resume in
-          box.setup?.log.append("asked \(name)")
-          box.setup?.waiting.append(resume)
-        }
-        box.setup?.log.append("answered \(name)")
-        return response
-      },
-      Route(.put, "/body", access: .open, maxBodyBytes: 100_000, operation: "body", summary: "", answers: []) {
-        request in
-        do throws(HTTPRefusal) {
-          let bytes = try await request.body.collect(maxBytes: 1 << 20)
-          return WebResponse(200, contentType: "text/plain", bytes: [UInt8]("got \(bytes.count)".utf8))
-        } catch {
-          box.setup?.log.append("body failed \(error.status)")
-          throw error
-        }
-      },
-      Route(.put, "/pieces", access: .open, maxBodyBytes: 100_000, operation: "pieces", summary: "", answers: []) {
-        request in
-        var sizes: [Int] = []
-        while let piece = try await request.body.next() { sizes.append(piece.count) }
-        let text = "\(sizes.reduce(0, +)) bytes in \(sizes.count) pieces"
-        return WebResponse(200, contentType: "text/plain", bytes: [UInt8](text.utf8))
-      },
-      Route(.get, "/file", access: .open, operation: "file", summary: "", answers: []) { _ in
-        WebResponse(
-          head: ResponseHead(200),
-          parts: [
-            .bytes([UInt8]("<".utf8)), .file(HTTPTestFile("0123456789"), offset: 2, count: 5),
-            .bytes([UInt8]("> ".utf8)),
-          ])
-      },
-      Route(.get, "/page", access: .open, priority: .browsing, operation: "page", summary: "", answers: []) { _ in
-        WebResponse(204)
-      },
-      Route(.get, "/large", access: .open, operation: "large", summary: "", answers: []) { _ in
-        WebResponse(200, contentType: "text/plain", bytes: [UInt8](repeating: 0x78, count: 300_000))
-      },
-    ])
-    let dispatcher = Dispatcher(table: table, authorization: Authorization(bearerTokens: nil), world: loop.world)
+    let slow = [HTTPMethod.get, .delete].map { [spawner = loop.world.spawner] method in
+      Route(method, "/slow", access: .open, operation: "slow\(method)", summary: "", answers: []) { _ in
+        try await spawner.sleep(.seconds(1))
+        box.setup?.log.append("finished")
+        return WebResponse(204)
+      }
+    }
+    let table = RouteTable(
+      slow + [
+        Route(.get, "/now", access: .open, operation: "now", summary: "", answers: []) { _ in
+          WebResponse(200, contentType: "text/plain", bytes: [UInt8]("now".utf8))
+        },
+        Route(.get, "/later/{name}", access: .open, operation: "later", summary: "", answers: []) { request in
+          let name = request.parameters["name"] ?? ""
+          let response: WebResponse = await suspend { resume in
+            box.setup?.log.append("asked \(name)")
+            box.setup?.waiting.append(resume)
+          }
+          box.setup?.log.append("answered \(name)")
+          return response
+        },
+        Route(.put, "/body", access: .open, maxBodyBytes: 100_000, operation: "body", summary: "", answers: []) {
+          request in
+          do throws(HTTPRefusal) {
+            let bytes = try await request.body.collect(maxBytes: 1 << 20)
+            return WebResponse(200, contentType: "text/plain", bytes: [UInt8]("got \(bytes.count)".utf8))
+          } catch {
+            box.setup?.log.append("body failed \(error.status)")
+            throw error
+          }
+        },
+        Route(.put, "/pieces", access: .open, maxBodyBytes: 100_000, operation: "pieces", summary: "", answers: []) {
+          request in
+          var sizes: [Int] = []
+          while let piece = try await request.body.next() { sizes.append(piece.count) }
+          let text = "\(sizes.reduce(0, +)) bytes in \(sizes.count) pieces"
+          return WebResponse(200, contentType: "text/plain", bytes: [UInt8](text.utf8))
+        },
+        Route(.get, "/file", access: .open, operation: "file", summary: "", answers: []) { _ in
+          WebResponse(
+            head: ResponseHead(200),
+            parts: [
+              .bytes([UInt8]("<".utf8)), .file(HTTPTestFile("0123456789"), offset: 2, count: 5),
+              .bytes([UInt8]("> ".utf8)),
+            ])
+        },
+        Route(.get, "/page", access: .open, priority: .browsing, operation: "page", summary: "", answers: []) { _ in
+          WebResponse(204)
+        },
+        Route(.get, "/large", access: .open, operation: "large", summary: "", answers: []) { _ in
+          WebResponse(200, contentType: "text/plain", bytes: [UInt8](repeating: 0x78, count: 300_000))
+        },
+      ])
+    dispatcher = Dispatcher(table: table, authorization: Authorization(bearerTokens: nil), world: loop.world)
     listener = HTTPListener(dispatcher: dispatcher, world: loop.world, limits: limits, maxConnections: maxConnections)
     box.setup = self
     try listener.listen(Endpoint("127.0.0.1", 8080))
@@ -204,6 +213,27 @@ private func ok(_ text: String, _ more: String = "") -> String {
 }
 
 @Suite struct HTTPConnectionTests {
+  @Test func aChangeOutlivesItsClientAndDelaysAStop() throws {
+    let setup = try HTTPSetup()
+    let pipe = try #require(setup.connect())
+    setup.send("DELETE /slow HTTP/1.1\r\nHost: a\r\n\r\n", to: pipe)
+    setup.end(pipe)
+    setup.listener.stop { setup.log.append("stopped") }
+    #expect(setup.log.isEmpty)
+    setup.loop.pass(.seconds(2))
+    #expect(setup.log == ["finished", "stopped"])
+  }
+
+  @Test func aReadEndsWithItsClientAndIsNoServerError() throws {
+    let setup = try HTTPSetup()
+    let pipe = try #require(setup.connect())
+    setup.send(get("/slow"), to: pipe)
+    setup.end(pipe)
+    setup.loop.pass(.seconds(2))
+    #expect(setup.log.isEmpty)
+    #expect(setup.dispatcher.counters.byRoute.keys.map(\.status) == [400])
+  }
+
   @Test func whoFindsNoPlaceIsToldSo() throws {
     let setup = try HTTPSetup(maxConnections: 2)
     let busy = try [setup.connect(), setup.connect()].map { try #require($0) }

@@ -52,6 +52,22 @@ import World
     #expect(waits == [2, 4, 7.5, 15, 7.5, 15].map { Duration.seconds($0) })
   }
 
+  @Test func aChangeHasNoDeadlineOnceItHasBegunToWrite() throws {
+    let session = Session(runner: store, principal: .anonymous)
+    var wasAbandoned: [Bool?] = []
+    let route = Route(.delete, "/", access: .open, operation: "a", summary: "", answers: []) { _ in
+      RequestContext.current?.hasClientLeft = true
+      for statement in ["SELECT a FROM marquee.a", "DELETE FROM marquee.a", "SELECT a FROM marquee.a"] {
+        _ = try? await session.execute(statement)
+        wasAbandoned.append(RequestContext.current?.isAbandoned(now: loop.clock.now))
+      }
+      return WebResponse(204)
+    }
+    _ = try Site(RouteTable([route]), loop: loop).ask(.delete, "/", token: "", json: "")
+    #expect(store.options.map { $0.deadline != nil } == [true, true, false])
+    #expect(wasAbandoned == [true, false, false])
+  }
+
   @Test func whoTracesFindsItInTheStore() throws {
     let trace = "4bf92f3577b34da6a3ce929d0e0e4736"
     let site = site(["a"])

@@ -11,6 +11,8 @@ final class FailureLog {
   private let clock: any Clock
   private let timers: any Timers
   private var lines = RequestRates(perSecond: 1)
+  /// Bugs have their own allowance, so that an outage does not hide them.
+  private var internalLines = RequestRates(perSecond: 10)
   private var omittedCount = 0
   private var shedCount = 0
   private var lastShed: FinishedRequest?
@@ -33,7 +35,7 @@ final class FailureLog {
     }
     guard request.status >= 500, let thrown else { return }
     let isInternal = request.status == 500
-    guard isInternal || lines.take("", now: clock.now) else {
+    guard isInternal ? internalLines.take("", now: clock.now) : lines.take("", now: clock.now) else {
       omittedCount += 1
       return scheduleSummary()
     }
