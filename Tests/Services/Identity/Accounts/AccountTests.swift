@@ -250,7 +250,7 @@ final class AccountBed {
     let third = try bed.refresh(second)
     #expect(try bed.ask(.get, "/api/v1/sessions", as: third).json?["sessions"]?.array?.count == 1)
     bed.pass(.seconds(61))
-    #expect(try bed.refresh(second).problem == "signed-out")
+    #expect(try bed.refresh(first).problem == "signed-out")
     #expect(try bed.refresh(third).problem == "signed-out")
     #expect(try bed.refresh(token: "x").problem == "signed-out")
   }

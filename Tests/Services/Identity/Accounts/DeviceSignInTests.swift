@@ -78,9 +78,9 @@ extension SiteAnswer {
     }
     let first = try poll(approved())
     let second = try refresh(first)
-    #expect(second.status == 200)
-    bed.pass(.seconds(61))
-    #expect(try [refresh(first)["error"], refresh(second)["error"]] == ["invalid_grant", "invalid_grant"])
+    let third = try refresh(second)
+    #expect(third.status == 200)
+    #expect(try [refresh(first)["error"], refresh(third)["error"]] == ["invalid_grant", "invalid_grant"])
   }
 
   @Test func aDenialIsFinal() throws {

@@ -81,11 +81,11 @@ final class OutageRunner: StatementRunner {
 
   @Test func whatHasEndedStaysEnded() throws {
     #expect(try bed.ask(.delete, "/api/v1/streams/\(stream)", as: phone).status == 204)
-    #expect(try bed.refresh(phone).status == 200)
+    #expect(try bed.refresh(bed.refresh(phone)).status == 200)
     bed.pass(.seconds(61))
     bed.outage.age = .zero
     #expect(try renew(as: television).status == 503)
-    #expect(try bed.refresh(phone).status == 503, "that token was used")
+    #expect(try bed.refresh(phone).status == 503, "that token's successor was used")
     bed.outage.age = nil
     #expect(try bed.ask(.delete, "/api/v1/sessions", as: phone).status == 204)
     bed.outage.age = .zero
@@ -101,15 +101,15 @@ final class OutageRunner: StatementRunner {
     #expect(try bed.refresh(retried).status == 200)
   }
 
-  @Test(arguments: [0, 100]) func onlyARotationFromBeforeTheRetryIsForgiven(secondsLater: Int) throws {
+  @Test(arguments: [0, 100]) func twoHoldersAreFoundAfterAnOutage(secondsLater: Int) throws {
     bed.outage.age = .zero
     let retried = try bed.refresh(phone)
     bed.pass(.seconds(secondsLater))
     // The last replica had not heard of this.
     bed.outage.age = nil
-    #expect(try bed.refresh(phone).status == 200)
+    let other = try bed.refresh(phone)
     bed.pass(.seconds(1_000))
-    #expect(try bed.refresh(retried).status == (secondsLater == 0 ? 200 : 403))
+    #expect(try [bed.refresh(retried).status, bed.refresh(other).status] == [200, 403])
   }
 
   @Test func aReplicaThatLacksTheAccountDoesNotSayThatItHasNoProfiles() throws {
