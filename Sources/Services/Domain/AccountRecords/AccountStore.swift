@@ -224,7 +224,7 @@ extension AccountStore {
       "INSERT INTO \(table) (user_id, kind, id, device, esn, turn, created_at, used_at, lock_id, held_until)"
         + " VALUES (?, 'session', ?, ?, ?, ?, ?, ?, ?, ?)",
       [
-        .uuid(userID), .uuid(signIn.id), .text(signIn.device), .text(signIn.esn), .int(signIn.turn),
+        .uuid(userID), .uuid(signIn.id), .text(signIn.device), .text(signIn.esn), .bigint(signIn.storedTurn),
         .timestamp(signIn.createdMilliseconds),
         .timestamp(signIn.usedMilliseconds), .uuid(signIn.lockID),
         signIn.activeMilliseconds.map { .timestamp($0) } ?? .unset,
@@ -314,7 +314,7 @@ extension SignIn {
     self.init(
       id: try row.required("id"), device: try row.optional("device") ?? "", esn: try row.optional("esn"),
       createdMilliseconds: try row.required("created_at"))
-    turn = try row.required("turn")
+    storedTurn = try row.required("turn")
     usedMilliseconds = try row.required("used_at")
     lockID = try row.optional("lock_id")
     activeMilliseconds = try row.optional("held_until")
@@ -354,8 +354,9 @@ extension AccountStore {
       "marquee_strong.accounts",
       """
       One account's decisions, in one order: version is new with each change, which names the one before. By kind, a
-      row is a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock
-      that it has opened), a stream (with its lease and the plan that it began with), a download, a returned download
+      row is a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial
+      number; lock_id the profile lock that it has opened),
+      a stream (with its lease and the plan that it began with), a download, a returned download
       that still counts (all three until held_until), or a profile. leaving is the email address's digest while
       the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at. A
       download has the expiry of its URLs in used_at, and a session the start of its profile's rest in held_until.

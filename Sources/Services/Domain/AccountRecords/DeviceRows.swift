@@ -15,6 +15,8 @@ public struct SignIn: Equatable, Sendable, APIListItem {
   public var esn: String?
   /// The number of the newest refresh token.
   public var turn: Int64 = 1
+  /// That of the token which was exchanged for the newest, and may be retried; 0 if none may. Those between are void.
+  public var previousTurn: Int64 = 0
   var createdMilliseconds: Int64
   public var usedMilliseconds: Int64
   /// The lock of the profile that this device unlocked last.
@@ -29,6 +31,15 @@ public struct SignIn: Equatable, Sendable, APIListItem {
     self.esn = esn
     self.createdMilliseconds = createdMilliseconds
     usedMilliseconds = createdMilliseconds
+  }
+
+  /// Both turns as they are stored: the number of void tokens in the high 32 bits, and the newest in the low ones.
+  var storedTurn: Int64 {
+    get { (turn - previousTurn - 1) << 32 | turn }
+    set {
+      turn = newValue & 0xFFFF_FFFF
+      previousTurn = turn - (newValue >> 32) - 1
+    }
   }
 
   /// Sets `is_this` for a response.

@@ -36,8 +36,8 @@ public final class AccountService: Service {
     let clock = world.clock
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
     let rest = ProfileRest(settings: profileSettings, streams: streams, clock: clock, featureLevel: featureLevel)
-    let sessions = Sessions(
-      store: store, tokens: bearerTokens.map(SessionTokens.init), grace: grace, rest: rest, clock: clock)
+    let tokens = bearerTokens.map(SessionTokens.init)
+    let sessions = Sessions(store: store, tokens: tokens, grace: grace, rest: rest, clock: clock, level: featureLevel)
     let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(

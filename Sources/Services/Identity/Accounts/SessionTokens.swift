@@ -13,8 +13,6 @@ struct SessionTokens {
     var userID: UUID
     var sessionID: UUID
     var turn: Int64
-    /// When it was first and last shown without a quorum, in seconds since 1970.
-    var outage: ClosedRange<Int64>?
     var isExpired = false
   }
 
@@ -34,8 +32,7 @@ struct SessionTokens {
     bearerTokens.mint(
       BearerClaims(
         subject: "\(session.userID)", audience: Self.refreshAudience, issuedAt: nowSeconds,
-        expiresAt: nowSeconds + Self.refreshSeconds, scopes: session.outage.map { ["\($0.lowerBound)"] } ?? [],
-        sessionID: session.sessionID, id: "\(session.turn)"))
+        expiresAt: nowSeconds + Self.refreshSeconds, sessionID: session.sessionID, id: "\(session.turn)"))
   }
 
   /// Nil for what is no refresh token of this cluster, whatever its time. One from the future only shows a wrong clock.
@@ -46,8 +43,6 @@ struct SessionTokens {
       let claims = try? bearerTokens.verify(token, audiences: [Self.refreshAudience], nowSeconds: issuedAt),
       let userID = UUID(claims.subject), let sessionID = claims.sessionID, let turn = claims.id.flatMap({ Int64($0) })
     else { return nil }
-    let outage = claims.scopes.first.flatMap { Int64($0) }.map { min($0, claims.issuedAt)...claims.issuedAt }
-    return Refresh(
-      userID: userID, sessionID: sessionID, turn: turn, outage: outage, isExpired: nowSeconds >= claims.expiresAt)
+    return Refresh(userID: userID, sessionID: sessionID, turn: turn, isExpired: nowSeconds >= claims.expiresAt)
   }
 }

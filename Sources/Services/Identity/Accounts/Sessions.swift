@@ -10,14 +10,15 @@ import World
 struct Sessions {
   /// One more sign-in ends the least recently used session.
   private static let maxSignIns = 30
-  /// How long a device that did not get its new tokens may retry.
-  private static let refreshAgainMilliseconds: Int64 = 60_000
+  /// Retries this soon get the same successor, since the first response may still arrive.
+  private static let sameSuccessorMilliseconds: Int64 = 60_000
 
   let store: AccountStore
   let tokens: SessionTokens?
   let grace: OutageGrace
   let rest: ProfileRest
   let clock: any Clock
+  let level: () -> FeatureLevel
 
   var retentionRule: RetentionRule {
     RetentionRule(AccountStore.tables[0], key: "user_id", days: SessionTokens.refreshSeconds / 86_400) {
@@ -78,7 +79,8 @@ struct Sessions {
       refreshToken: tokens.refresh(.init(userID: userID, sessionID: signIn.id, turn: signIn.turn), nowSeconds: now))
   }
 
-  /// Issues a device's next tokens. A reused refresh token may have been stolen, so it ends the session.
+  /// Issues a device's next tokens. The response may be lost, so a token can be retried while its successor is unused.
+  /// A late retry voids that successor. Any other old token shows that there are two holders, and ends the session.
   /// - Parameter isRotated: if false, the token stays valid. A browser may lose a response and return a week later.
   func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
@@ -92,16 +94,12 @@ struct Sessions {
     return try await grace.run {
       signedIn(tokens, try await use(shown, isRotated: isRotated), shown.userID)
     } orElse: {
-      // No new turn can be stored, so the device keeps its turn, or gets the one whose response it lost.
+      // No new turn can be stored, so the device keeps its turn.
       let record = try await store.lastKnown(shown.userID)
       guard let signIn = record.signIns.first(where: { $0.id == shown.sessionID }),
-        signIn.turn <= shown.turn || isRetry(shown, of: signIn)
+        signIn.turn <= shown.turn || signIn.previousTurn == shown.turn
       else { return nil }
-      let now = clock.wallSeconds
-      var next = shown
-      next.turn = max(shown.turn, signIn.turn)
-      next.outage = min(shown.outage?.lowerBound ?? now, now)...now
-      let refresh = tokens.refresh(next, nowSeconds: now)
+      let refresh = tokens.refresh(shown, nowSeconds: clock.wallSeconds)
       let lockID = await rest.applied(to: signIn, in: record).lockID
       let limited = tokens.access(
         shown.userID, signIn.id, lockID: lockID, nowSeconds: clock.wallSeconds, scopes: [OutageGrace.tokenScope])
@@ -110,28 +108,26 @@ struct Sessions {
     }
   }
 
-  /// A rotation that an outage has interrupted may take effect only afterwards, so a retry during the outage counts.
-  private func isRetry(_ shown: SessionTokens.Refresh, of signIn: SignIn) -> Bool {
-    guard shown.turn == signIn.turn - 1 else { return false }
-    let end = signIn.usedMilliseconds + Self.refreshAgainMilliseconds
-    if clock.wallMilliseconds < end { return true }
-    guard let outage = shown.outage else { return false }
-    return outage.lowerBound * 1000 < end
-      && signIn.usedMilliseconds < outage.upperBound * 1000 + AccountStore.skewMilliseconds
-  }
-
   private func use(_ shown: SessionTokens.Refresh, isRotated: Bool) async throws -> SignIn {
     let now = clock.wallMilliseconds
     let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
       guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
       signIn = await rest.applied(to: signIn, in: record)
-      if isRetry(shown, of: signIn) { return (signIn, []) }
       // The request may have waited at a paused node while its device went on elsewhere.
       let isAbandoned = RequestContext.current?.hasClientLeft == true
-      guard shown.turn == signIn.turn else {
+      let mayVoid = level().allows(.refreshRetries)
+      if shown.turn == signIn.previousTurn {
+        let isLate = now >= signIn.usedMilliseconds + Self.sameSuccessorMilliseconds
+        guard isLate, mayVoid, !isAbandoned else { return (signIn, []) }
+        signIn.turn += 1
+      } else if shown.turn != signIn.turn {
         return (nil, isAbandoned ? [] : AccountStore.remove(signIn, record, of: shown.userID))
+      } else if isRotated, !isAbandoned {
+        signIn.previousTurn = signIn.turn
+        signIn.turn += 1
+      } else if mayVoid {
+        signIn.previousTurn = 0
       }
-      if isRotated, !isAbandoned { signIn.turn += 1 }
       signIn.usedMilliseconds = now
       return (signIn, [AccountStore.put(signIn, of: shown.userID)])
     }
