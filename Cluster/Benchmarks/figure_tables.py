@@ -19,11 +19,14 @@ Json = dict[str, Any]
 
 STORE_ROWS = {
     "point write": ("One node, 100,000 rows of 100 bytes", "Point write"),
+    "point write, periodic": ("", "The same with `periodic`"),
     "point read, after those writes": ("", "Point read"),
     "newest 50 rows": ("One node, viewing histories", "Newest 50 rows"),
     "overwrite of 1 kB": ("One node, 1.2 million rows of 1 kB", "Overwrite"),
+    "overwrite of 1 kB, periodic": ("", "The same with `periodic`"),
     "random read of 1 kB": ("", "Random read"),
     "write at QUORUM": ("Three nodes, `QUORUM`, rows of 100 bytes", "Point write"),
+    "write at QUORUM, periodic": ("", "The same with `periodic`"),
     "read at QUORUM": ("", "Point read"),
 }
 INSTRUCTION_ROWS = {

@@ -42,11 +42,11 @@ def origin() -> Json:
 
 def store(directory: Path, peers: str) -> Json:
     settings = argparse.Namespace(peers=peers, pairs=PAIRS, warming=1, base=100, jmx=7100)
-    write, read = (result["rounds"] for result in pairs.compare(directory, settings, 3))
+    write, read, periodic, _ = (result["rounds"] for result in pairs.compare(directory, settings, 3))
     bench = large.Bench(directory, peers, PAIRS)
     bench.small()
     bench.large()
-    rounds = bench.rounds | {"write at QUORUM": write, "read at QUORUM": read}
+    rounds = bench.rounds | {"write at QUORUM": write, "write at QUORUM, periodic": periodic, "read at QUORUM": read}
     return {"cpu_us": {name: [[round(cost, 1) for cost in pair] for pair in of] for name, of in rounds.items()}}
 
 

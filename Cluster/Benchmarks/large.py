@@ -12,14 +12,14 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect, wait_until
 from latte import Latte
 from memory_cap import capped_memory, evict, preload
-from pairs import IN_FLIGHT, Cassandra
+from pairs import IN_FLIGHT, Cassandra, periodic_cluster
 
 PARTS = ["small", "large", "cold", "growth", "restart"]
 LARGE_ROWS, LARGE_BYTES = 1_200_000, 1_000
@@ -113,6 +113,11 @@ class Bench:
             cluster.down()
 
     @contextmanager
+    def periodic(self, name: str) -> Iterator[Server]:
+        with periodic_cluster(self.directory / f"periodic-{name}", 1) as (cluster, hosts):
+            yield Server(cluster, self.latte("latte", hosts[0]), cluster.directory)
+
+    @contextmanager
     def cassandra(self, name: str) -> Iterator[tuple[Cassandra, Server]]:
         directory = self.directory / f"cassandra-{name}"
         peer = Cassandra(self.peers, directory, 1, 100, 7100)
@@ -139,6 +144,13 @@ class Bench:
             bars.append(Bar(f"{load.name}, CPU over Cassandra's", ratio, round(1 / load.min_ratio, 3)))
         return bars
 
+    def compare_periodic(self, name: str, theirs: Server, load: Workload) -> list[Bar]:
+        """With the rows that Cassandra has. Neither side syncs a write before it acknowledges it."""
+        with self.periodic(name) as ours:
+            ours.fill(theirs.latte.rows, theirs.latte.value_bytes)
+            ours.cpu_us(load)
+            return self.compare(ours, theirs, [replace(load, name=f"{load.name}, periodic")])
+
     def small(self) -> list[Bar]:
         with self.marquee("small") as (cluster, ours), self.cassandra("small") as (_, theirs):
             idle = Bar("idle memory, MiB", cluster.metrics(1)["process_resident_memory_bytes"] / 2**20, 60)
@@ -146,7 +158,7 @@ class Bench:
                 server.latte.prepare("history.rn", 1)
                 server.fill(100_000, 100)
             self.warm([ours, theirs], SMALL)
-            return [idle, *self.compare(ours, theirs, SMALL)]
+            return [idle, *self.compare(ours, theirs, SMALL), *self.compare_periodic("small", theirs, SMALL[0])]
 
     def large(self) -> list[Bar]:
         with self.marquee("large") as (_, ours), self.cassandra("large") as (_, theirs):
@@ -154,7 +166,8 @@ class Bench:
             self.warm([theirs], [OVERWRITE, RANDOM_READ])
             for server in (ours, theirs):
                 server.fill(LARGE_ROWS, LARGE_BYTES)
-            return self.compare(ours, theirs, [OVERWRITE, RANDOM_READ])
+            bars = self.compare(ours, theirs, [OVERWRITE, RANDOM_READ])
+            return bars + self.compare_periodic("large", theirs, OVERWRITE)
 
     def cold(self) -> list[Bar]:
         """A thousand rows are read again and again, while other clients read all."""

@@ -5,6 +5,8 @@
 Both stay up all the while; one is idle while the other is measured. CPU is user and system time of all of a side's
 processes (fields 14 and 15 of /proc/PID/stat) divided by operations. Cassandra's compiler needs about a million
 operations of each kind before it is at its best, so it is warmed first, and ours gets the same warming.
+
+Cassandra's default does not sync a write before it acknowledges it, so writes are also timed with `durability: periodic`.
 """
 import argparse
 import fcntl
@@ -15,8 +17,10 @@ import statistics
 import subprocess
 import sys
 import tempfile
+from contextlib import contextmanager
 from pathlib import Path
 
+import cluster as harness
 from cluster import Cluster, StepFailed, address, expect
 from latte import Latte
 from peer_software import CASSANDRA_LAUNCHER
@@ -31,6 +35,8 @@ ALONE = 10_000
 CONNECTIONS, CONNECTED_OPERATIONS = 1_024, 100_000
 # Ours over Cassandra's.
 BARS = {1: 1 / 2, 3: 1 / 5}
+# A synced write's CPU over that of one with `periodic`.
+MAX_SYNC_RATIO = 1.5
 HEAP = {1: "2G", 3: "1G"}
 
 
@@ -89,6 +95,22 @@ class Side:
         return self.latte.run(SCRIPT, function, ALONE, in_flight=1)["p50_ms"]
 
 
+@contextmanager
+def periodic_cluster(directory, nodes):
+    """A cluster with `durability: periodic` on a network of its own, and its addresses."""
+    cluster = Cluster(directory, nodes, "durability: periodic\n")
+    usual, harness.NETWORK = harness.NETWORK, "127.0.3"
+    try:
+        try:
+            hosts = [address(node) for node in range(1, nodes + 1)]
+            cluster.up()
+        finally:
+            harness.NETWORK = usual
+        yield cluster, hosts
+    finally:
+        cluster.down()
+
+
 def warm(side, operations):
     for function in FUNCTIONS:
         side.latte.run(SCRIPT, function, operations, IN_FLIGHT)
@@ -138,11 +160,20 @@ def compare(directory, arguments, count):
         for function in FUNCTIONS:
             rounds = paired(sides, arguments.pairs, lambda side, f=function: side.cpu_us(f, MEASURED[count]))
             results.append(told(f"{where}: point {function}, {IN_FLIGHT} in flight", rounds, BARS[count], "CPU-us/op"))
-        if count == 1:
-            for function in FUNCTIONS:
-                rounds = paired(sides, arguments.pairs, lambda side, f=function: side.p50_ms(f))
-                results.append(told(f"{where}: {function} alone, p50", rounds, 1.0, "ms"))
-            results += [connected(sides[0], function) for function in FUNCTIONS]
+        with periodic_cluster(directory / f"periodic-{count}", count) as (unsynced, hosts):
+            periodic = Side("periodic", unsynced, Latte(arguments.peers, directory, hosts, consistency))
+            periodic.latte.prepare(SCRIPT, count)
+            warm(periodic, int(WARMING[count] * arguments.warming))
+            for pair, what, bar in (([periodic, sides[1]], "periodic", BARS[count]), ([sides[0], periodic], "group over periodic", MAX_SYNC_RATIO)):
+                rounds = paired(pair, arguments.pairs, lambda side: side.cpu_us("write", MEASURED[count]))
+                results.append(told(f"{where}: point write, {what}", rounds, bar, "CPU-us/op"))
+            if count == 1:
+                for ours, function in ((periodic, "write"), (sides[0], "read")):
+                    rounds = paired([ours, sides[1]], arguments.pairs, lambda side, f=function: side.p50_ms(f))
+                    results.append(told(f"{where}: {function} alone, p50, {ours.name}", rounds, 1.0, "ms"))
+                synced = statistics.median(sides[0].p50_ms("write") for _ in range(arguments.pairs))
+                print(f"  {where}: write alone, p50, with its sync: {synced:.3g} ms", flush=True)
+                results += [connected(sides[0], function) for function in FUNCTIONS]
     finally:
         cluster.down()
         cassandra.down()
