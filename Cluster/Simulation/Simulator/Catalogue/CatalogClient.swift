@@ -19,7 +19,9 @@ final class CatalogClient {
     let namesTitles: Bool
   }
 
-  private static let methods: [String: FetchMethod] = ["get": .get, "put": .put, "post": .post, "delete": .delete]
+  private static let methods: [String: FetchMethod] = [
+    "get": .get, "put": .put, "patch": .patch, "post": .post, "delete": .delete,
+  ]
   /// In a route's path, request or response.
   private static let titleWords = ["video_id", "episode_id", "/titles", "/title/"]
 
@@ -37,7 +39,7 @@ final class CatalogClient {
   var uncovered: [String] { operations.filter { $1.namesTitles && !asked.contains($0) }.keys.sorted() }
 
   func readRoutes() throws {
-    for path in try send(.get, "/api/v1/openapi.json").json["paths"]?.members ?? [] {
+    for path in try send(request(.get, "/api/v1/openapi.json")).json["paths"]?.members ?? [] {
       for route in path.value.members ?? [] {
         guard let method = Self.methods[route.key], let id = route.value["operationId"]?.string else { continue }
         let scopes = route.value["security"]?[0]?.members?.first?.value.array ?? []
@@ -61,25 +63,35 @@ final class CatalogClient {
     throws
     -> Answer
   {
+    try send(request(id, parameters, query: query, body: body, token: token))
+  }
+
+  /// What `call` would send.
+  func request(_ id: String, _ parameters: [String] = [], query: String = "", body: JSON? = nil, token: String? = nil)
+    throws -> FetchRequest
+  {
     guard let operation = operations[id] else { throw OperatorFailure("there is no operation \(id)") }
     asked.insert(id)
     var values = parameters[...]
     let segments = operation.path.split(separator: "/").map { $0.hasPrefix("{") ? values.popFirst() ?? "" : String($0) }
-    return try send(operation.method, "/" + segments.joined(separator: "/") + query, body: body, token: token)
+    return request(operation.method, "/" + segments.joined(separator: "/") + query, body: body, token: token)
   }
 
-  private func send(_ method: FetchMethod, _ path: String, body: JSON? = nil, token: String? = nil) throws -> Answer {
+  private func request(_ method: FetchMethod, _ path: String, body: JSON? = nil, token: String? = nil) -> FetchRequest {
     requestCount += 1
     var headers = [FetchHeader("Content-Type", "application/json")]
     if let token { headers.append(FetchHeader("Authorization", "Bearer \(token)")) }
     let host = site.cluster.hosts[node % site.cluster.hosts.count]
-    let request = FetchRequest(
+    return FetchRequest(
       method, "http://\(host.address):8080\(path)", headers: headers, body: .bytes(body?.utf8 ?? []),
       timeout: .seconds(20))
+  }
+
+  private func send(_ request: FetchRequest) throws -> Answer {
     let response = site.wait { try? await $0.fetch.send(request) }
     let text = String(decoding: response?.body ?? [], as: UTF8.self)
     guard let response, response.status < 500, ![400, 401].contains(response.status) else {
-      throw OperatorFailure("\(path) has failed: \(text)")
+      throw OperatorFailure("\(request.url) has failed: \(text)")
     }
     return Answer(status: response.status, text: text, json: (try? JSON(parsing: response.body)) ?? .null)
   }

@@ -1,5 +1,6 @@
 // A run in which an editor changes titles at random, and every viewer's route that names a title is compared with
-// `CatalogModel`. It has no faults. Each comparison waits out the two seconds that lists may lag.
+// `CatalogModel`. Each comparison waits out the two seconds that lists may lag. Before the last round, other titles
+// and another viewer go through `ConcurrentChanges`, with hang-ups and power cuts.
 
 import Base
 import Checkers
@@ -25,6 +26,7 @@ public final class CatalogRun {
     swarm.workloads = [Self.name]
     swarm.factor = seed % 4 == 0 ? 3 : 1
     swarm.datacenters = [swarm.factor]
+    swarm.isGroupDurable = seed % 3 != 0
     report = RunReport(seed: seed, swarm: swarm)
     let cluster = SimulatedCluster(seed: seed, swarm: swarm)
     cluster.stressesStorage = false
@@ -44,6 +46,8 @@ public final class CatalogRun {
     do {
       try prepare()
       for _ in 0..<Self.rounds { try round() }
+      try ConcurrentChanges(client, seed: report.seed).run()
+      try round()
       report.problems += client.uncovered.map { "the route \($0) names a title, but CatalogRun does not ask it" }
     } catch { report.problems.append((error as? OperatorFailure)?.text ?? "\(error)") }
     report.problems += site.cluster.problems
