@@ -247,6 +247,17 @@ def test_sighup_reloads_every_node_and_full_logs_are_rotated(directory):
         host.end()
 
 
+def test_a_host_without_seeds_forms_one_cluster(directory):
+    host = Host(directory / "m1", [1, 2])
+    host.file.write_text(host.file.read_text().replace(f"seeds: [{address(1)}, {address(2)}]\n", ""))
+    assert "seeds" not in host.file.read_text()
+    try:
+        host.up()
+        wait_until(are_well(2), 90, "both nodes are in one cluster")
+    finally:
+        host.end()
+
+
 def test_the_data_of_a_single_node_is_not_left_behind(directory):
     with running_cluster(directory) as cluster:
         pass

@@ -72,6 +72,14 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(try read(file.rendered(heading: ["One", "", "two"])) == file)
   }
 
+  @Test(arguments: [("", "10.0.0.1"), ("seeds: [10.0.0.9]\n", "10.0.0.9")])
+  func aMachinesNodesHaveOneSeed(seeds: String, expected: String) throws {
+    let file = try read(least + seeds + "host_addresses: [10.0.0.1, 10.0.0.2]\n" + secret)
+    for address in file.hostAddresses {
+      #expect(try file.ofNode(at: address).resolved(folder: "/etc", secret: []).seeds.map(\.host) == [expected])
+    }
+  }
+
   /// A machine's nodes share a file, and nothing else.
   @Test func oneNodeOfAMachineHasItsAddress() throws {
     let file = try read(least + "host_addresses: [10.0.0.1, 10.0.0.2]\nmedia_directory: /films\n" + secret)

@@ -170,7 +170,7 @@ extension ConfigurationKey {
         name: "seeds", kind: .addresses(\.seeds),
         comment:
           "The nodes to contact first, as HOST or HOST:PORT. Use the same list in the same order on every"
-          + " node: the first seed creates the cluster. If empty, this node is its own seed."
+          + " node: the first seed creates the cluster. If empty, the first of host_addresses, or else this node."
       ),
       ConfigurationKey(name: "datacenter", kind: .text(\.values.datacenter), comment: "The node's datacenter."),
       ConfigurationKey(

@@ -85,6 +85,7 @@ extension ConfigurationFile {
         "listen.cql_address and the other listen.*_address keys cannot be combined with host_addresses; remove them")
     }
     var file = self
+    if seeds.isEmpty { file.seeds = Array(hostAddresses.prefix(1)) }
     file.hostAddresses = []
     file.address = address
     file.values.dataDirectory += "/\(address)"

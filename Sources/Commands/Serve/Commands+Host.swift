@@ -108,9 +108,6 @@ struct HostCommands {
         "\(folder) has a single node's data, which these nodes would not use. Move its contents into"
           + " \(folder)/ADDRESS, with that node's address, or choose another data_directory")
     }
-    if nodes.count > 1, nodes[0].configuration.seeds.isEmpty {
-      Console.complain("warning: seeds is empty, so each node forms its own cluster. Set seeds: [\(nodes[0].address)]")
-    }
   }
 
   func up(replacing replaced: String?) throws -> Int32 {
