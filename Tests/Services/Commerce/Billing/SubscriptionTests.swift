@@ -187,6 +187,7 @@ import Testing
   }
 
   @Test func newPricesHoldFromTheirDayOn() throws {
+    let bed = try BillingBed(hasListener: true)
     func publish(_ day: String, basic: Int = 899) throws -> SiteAnswer {
       let market =
         #"{"countries":["DE"],"currency":"EUR","zone":"Europe/Berlin","seller":"DE","#
