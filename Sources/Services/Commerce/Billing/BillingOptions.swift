@@ -67,7 +67,7 @@ public struct BillingOptions {
     policy.level = featureLevel()
     policy.priceNoticeDays = Int64(settings.priceNoticeDays)
     policy.withdrawalDays = Int64(settings.withdrawalDays)
-    policy.sendsEmail = post != nil
+    policy.sendsNotices = post != nil || events != nil
     return policy
   }
 

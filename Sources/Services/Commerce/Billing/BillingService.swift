@@ -42,7 +42,10 @@ public final class BillingService: Service {
       session: session, numbers: numbers, restores: restores, clock: clock, featureLevel: options.featureLevel)
     numbering = DocumentNumbering(numbers: numbers, queue: queue)
     let systems = options.events.map { events in
-      events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
+      events.urls.map {
+        Subscriber.webhook(
+          $0, secret: events.secret, fetch: events.fetch, clock: clock, notifiesCustomers: options.post == nil)
+      }
     }
     let bounces = EmailBounces(strong: strong, clock: clock, featureLevel: options.featureLevel)
     let customer = options.post.map {
@@ -116,7 +119,11 @@ public final class BillingService: Service {
     if options.provider is TestProvider {
       add("anyone can get any plan with a test card", remedy: "set billing.provider: stripe")
     }
-    if options.post == nil {
+    if !options.policy.sendsNotices {
+      add(
+        "customers get no notice before a trial ends, a year renews or a price rises, so subscribers keep their old"
+          + " price when you raise it", remedy: "set mail.url")
+    } else if options.post == nil {
       add("customers get no notice before a trial ends, a year renews or a price rises", remedy: "set mail.url")
     } else if options.post?.site.isEmpty == true {
       add("emails have no link that cancels", remedy: "set listen.public_url or mail.site")

@@ -8,8 +8,8 @@ public struct BillingPolicy {
   public var priceNoticeDays: Int64 = 14
   /// 0 if customers cannot withdraw by themselves.
   public var withdrawalDays: Int64 = 14
-  /// Without email, a notice is out as soon as it is an event.
-  public var sendsEmail = false
+  /// Whether there is a mail server or an event URL. Without either, subscribers keep their prices.
+  public var sendsNotices = true
 
   public init() {}
 }

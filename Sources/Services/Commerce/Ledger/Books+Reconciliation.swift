@@ -151,6 +151,7 @@ extension Books {
     // Earlier releases charged a higher price without notice.
     var earlier = self
     earlier.policy.priceNoticeDays = -36_500
+    earlier.policy.sendsNotices = true
     return (renewals() + purchases() + earlier.renewals()).first { $0.awaits(charge) }
   }
 

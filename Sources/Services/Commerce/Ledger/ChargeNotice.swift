@@ -8,7 +8,7 @@ struct PriceNotice: StoredObject, Sendable {
   var price = AgreedPrice()
   /// The number of its event.
   var event: Int64 = 0
-  /// When the mail server accepted it.
+  /// When the mail server accepted it, or an event URL if there is no mail server.
   var sentDay: Day?
 
   mutating func list(_ member: inout Members) {
@@ -42,16 +42,14 @@ public enum ChargeNotice: String, Sendable {
   static func issueDue(in books: inout Books) {
     guard let subscription = renewing(in: books), subscription.nextDay - books.today <= priceLeadDays else { return }
     if let price = RenewalPrice(of: subscription, in: books), price.needsNotice, higherPrice.issue(in: &books) {
-      let notice = PriceNotice(
-        price: AgreedPrice(price.listing), event: books.standing.events,
-        sentDay: books.policy.sendsEmail ? nil : books.today)
+      let notice = PriceNotice(price: AgreedPrice(price.listing), event: books.standing.events)
       books.standing.subscription?.priceNotice = notice
     } else if let reminder = reminder(of: subscription, in: books), reminder.day <= books.dueDay {
       reminder.notice.issue(in: &books)
     }
   }
 
-  /// Starts a higher price's waiting time, if its notice is among the events that were emailed.
+  /// Starts a higher price's waiting time, if its notice is among the events that were sent for the customer.
   public static func markSent(events: [Int64], in books: inout Books) {
     guard var notice = books.standing.subscription?.priceNotice, notice.sentDay == nil, events.contains(notice.event)
     else { return }

@@ -58,10 +58,11 @@ struct RenewalPrice {
     let lastNoticeDay = day + -books.policy.priceNoticeDays
     let notice = subscription.priceNotice.flatMap { $0.price.planID == terms.id ? $0 : nil }
     var agreed = Self.agreed(terms, of: subscription, in: books)
-    if let notice, let sent = notice.sentDay, sent <= lastNoticeDay { agreed = notice.price }
+    let sendsNotices = books.policy.sendsNotices
+    if sendsNotices, let notice, let sent = notice.sentDay, sent <= lastNoticeDay { agreed = notice.price }
     guard let ceiling = agreed?.listing(in: books, on: day) else { return }
     let isHigher = listed.market.currency != ceiling.market.currency || listed.total > ceiling.total
-    if ceiling.source == .imported || (isHigher && books.today > lastNoticeDay) {
+    if ceiling.source == .imported || (isHigher && books.today > lastNoticeDay) || (isHigher && !sendsNotices) {
       listing = ceiling
     } else if isHigher {
       needsNotice = notice?.price != AgreedPrice(listed)

@@ -43,6 +43,24 @@ import World
     try shop.check()
   }
 
+  @Test(arguments: [nil, 500, 200] as [Int?]) func withoutEmailAHigherPriceWaitsForAnEventURL(status: Int?) throws {
+    let shop = try StripeShop { options in
+      options.post = nil
+      if status == nil { options.events = nil }
+    }
+    shop.bed.listener.status = status ?? 200
+    try shop.subscribe()
+    try shop.pass(days: 20)
+    try shop.publish(monthly: 1399)
+    try shop.pass(days: 12, 30)
+    #expect(shop.charges == [699, 699, status == 200 ? 1399 : 699])
+    guard status == nil else { return }
+    #expect(try shop.bed.books().nextRenewal?.total == 699)
+    #expect(shop.bed.service.findings.contains { "\($0)".contains("keep their old price") })
+    try shop.subscribe(as: 2)
+    #expect(shop.charges.last == 1399)
+  }
+
   @Test func noMoreIsChargedThanAReminderSaid() throws {
     let shop = try StripeShop(trialDays: 14)
     try shop.subscribe()

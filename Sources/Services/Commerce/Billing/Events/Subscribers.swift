@@ -30,7 +30,7 @@ final class Subscriber {
 
   var isAway: Bool { clock.now < awayUntil || isStalled() }
 
-  /// - Returns: whether the customer was sent an email.
+  /// - Returns: whether it counts as a notice to the customer.
   func tell(_ event: Event, number: Int64, of account: UUID) async throws -> Bool {
     do { return try await send(account, number, event) } catch let failure as FetchFailure {
       awayUntil = clock.now + Self.pause
@@ -39,7 +39,10 @@ final class Subscriber {
   }
 
   /// One of the company's other systems; any status from 200 to 299 says that it has the event.
-  static func webhook(_ url: String, secret: [UInt8], fetch: any Fetch, clock: any Clock) -> Subscriber {
+  /// - Parameter notifiesCustomers: whether such systems are relied on in place of email.
+  static func webhook(_ url: String, secret: [UInt8], fetch: any Fetch, clock: any Clock, notifiesCustomers: Bool)
+    -> Subscriber
+  {
     Subscriber(Hex.encode(SHA256.digest(Array(url.utf8)).prefix(6)), clock) { account, number, event in
       let body = JSON.object(["account": .string("\(account)"), "sequence": .integer(number)]).adding(
         event.json.members ?? []
@@ -49,7 +52,7 @@ final class Subscriber {
       let answer = try await fetch.send(
         FetchRequest(.post, url, headers: headers, body: .bytes(body), maxBodyBytes: 64 << 10, timeout: .seconds(3)))
       guard answer.isSuccess else { throw ProviderFailure("the endpoint returned HTTP \(answer.status)") }
-      return false
+      return notifiesCustomers
     }
   }
 

@@ -11,7 +11,7 @@ struct AccountTasks {
   private struct Delivery {
     /// By subscriber, the last event that it has had.
     var told: [String: Int64]
-    var emailed: [Int64] = []
+    var notified: [Int64] = []
   }
 
   let processor: PaymentProcessor
@@ -57,7 +57,7 @@ struct AccountTasks {
       for (index, document) in documents { record.books.documents[index] = document }
       // Unless a replay was asked for meanwhile.
       if record.tasks.told == before.tasks.told { record.tasks.told = delivery.told }
-      ChargeNotice.markSent(events: delivery.emailed, in: &record.books)
+      ChargeNotice.markSent(events: delivery.notified, in: &record.books)
       if isForgotten { record.books.standing.customerID = nil }
       record.tasks.mirroredStamp = max(record.tasks.mirroredStamp, before.tasks.planStamp)
       record.tasks.savedInstruction = saved
@@ -93,7 +93,7 @@ struct AccountTasks {
     where delivery.told[subscriber.name, default: 0] < record.books.standing.events && !subscriber.isAway {
       for (number, event) in try await store.events(of: record.id, after: delivery.told[subscriber.name] ?? 0) {
         do {
-          if try await subscriber.tell(event, number: number, of: record.id) { delivery.emailed.append(number) }
+          if try await subscriber.tell(event, number: number, of: record.id) { delivery.notified.append(number) }
         } catch {
           processor.metrics.count("event_failures", "")
           logger.warning(
