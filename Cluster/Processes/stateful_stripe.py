@@ -67,6 +67,8 @@ class Stripe:
         found = self._objects.get(rest[0])
         if found and rest[1:] and found["status"] == "requires_confirmation":
             found["status"] = {"confirm": "succeeded", "cancel": "canceled"}[rest[1]]
+        if found and "metadata[marquee_last_invoice]" in fields:
+            found["metadata"]["marquee_last_invoice"] = fields["metadata[marquee_last_invoice]"]
         if found and method == "DELETE":
             found["deleted"] = True
         return found
@@ -74,7 +76,7 @@ class Stripe:
     def _create(self, kind: str, fields: dict[str, str]) -> Object:
         number = len(self._objects)
         made: Object = {"id": f"{kind}_{number}", "created": int(time.time())}
-        made |= {name: fields[name] for name in ("customer", "currency", "payment_intent") if name in fields}
+        made |= {name: fields[name] for name in ("customer", "currency", "payment_intent", "email") if name in fields}
         made["metadata"] = {name[9:-1]: value for name, value in fields.items() if name.startswith("metadata[")}
         if "amount" in fields:
             made["amount"] = int(fields["amount"])
@@ -94,8 +96,8 @@ class Stripe:
     def _list(self, kind: str, fields: dict[str, str]) -> Object:
         since = int(fields.get("created[gte]", 0))
         found = [one for one in reversed(self._all(kind, fields.get("customer", ""))) if one["created"] >= since]
-        if "payment_intent" in fields:
-            found = [one for one in found if one["payment_intent"] == fields["payment_intent"]]
+        for name in fields.keys() & {"payment_intent", "email"}:
+            found = [one for one in found if one.get(name) == fields[name]]
         if "starting_after" in fields:
             found = found[[one["id"] for one in found].index(fields["starting_after"]) + 1 :]
         limit = int(fields["limit"])

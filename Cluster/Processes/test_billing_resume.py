@@ -54,3 +54,30 @@ def test_a_renewal_that_the_ledger_lost_is_not_charged_again(directory):
         assert "-A1-" in customer.do("GET", "/documents")["documents"][0]["number"]
         assert "no discrepancies" in cluster.marquee("billing", "audit", "--node", address(1))
         assert stripe.charges(device["user_id"]) == charges
+
+
+def test_disk_copies_do_not_bring_an_invoice_number_back(directory):
+    def invoice_number(email):
+        customer = Customer(sign_up(1, email)[1]["access_token"])
+        stateful_stripe.subscribe(customer)
+        return customer.do("GET", "/documents")["documents"][0]["number"]
+
+    with (
+        stateful_stripe.running(directory) as stripe,
+        harness.running_cluster(directory, 1, stripe.configuration) as cluster,
+    ):
+        load_schemas()
+        stateful_stripe.publish_prices(cluster)
+        numbers = [invoice_number("ada@example.org")]
+        node = cluster.directory / "node-1"
+        cluster.stop(1)
+        shutil.copytree(node, directory / "copy")
+        cluster.start(1)
+        numbers.append(invoice_number("bob@example.org"))
+        cluster.stop(1)
+        shutil.rmtree(node)
+        shutil.move(directory / "copy", node)
+        cluster.start(1)
+        numbers.append(invoice_number("cy@example.org"))
+        assert [number[-6:] for number in numbers] == ["000001", "000002", "000001"]
+        assert len(set(numbers)) == 3

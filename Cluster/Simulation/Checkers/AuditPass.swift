@@ -53,7 +53,8 @@ final class AuditPass {
         let select =
           "SELECT JSON DISTINCT user_id FROM \(Self.billing) WHERE user_id IN (\(ids.joined(separator: ",")))"
         let known = Set(try await scan.rows(select, isSerial: false).map { $0.text("user_id") })
-        try await check(accounts: ids.filter { !known.contains($0) })
+        // The provider keeps the last invoice numbers under the nil UUID.
+        try await check(accounts: ids.filter { !known.contains($0) && UUID($0) != UUID(high: 0, low: 0) })
       }
     case .gifts(let range):
       try await scan.read("SELECT JSON digest, redeemed_by FROM marquee_strong.billing_codes WHERE \(range)", false) {

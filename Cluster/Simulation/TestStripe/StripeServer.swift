@@ -4,7 +4,7 @@ import Base
 import World
 
 public final class StripeServer: Fetch, FetchTransfer {
-  public enum Fault { case requestLost, answerLost }
+  public enum Fault: Sendable { case requestLost, answerLost }
 
   private struct Call {
     let method: FetchMethod
@@ -162,6 +162,8 @@ public final class StripeServer: Fetch, FetchTransfer {
       for name in ["currency", "payment_method"] { fields[name] = call[name] }
     } else if kind == "session" {
       fields["url"] = "https://checkout.example"
+    } else if kind == "customer" {
+      fields["email"] = call["email"]
     }
     return account.add(kind, fields).json
   }
@@ -170,12 +172,13 @@ public final class StripeServer: Fetch, FetchTransfer {
     let since = max(call.number("created[gte]"), kind == "event" ? account.seconds() - 30 * 86_400 : 0)
     let types = call.values("types[]").map(JSON.string)
     let intent = call["payment_intent"]
+    let email = call["email"]
     let last = call["starting_after"]
     var rest = account.all(kind).reversed().prefix { $0.number("created") >= since }
     if last != .null { rest = rest.drop { $0.link != last }.dropFirst() }
     let found = rest.filter {
       (customer == .null || $0["customer"] == customer) && (intent == .null || $0["payment_intent"] == intent)
-        && (types.isEmpty || types.contains($0["type"]))
+        && (types.isEmpty || types.contains($0["type"])) && (email == .null || $0["email"] == email)
     }
     let page = found.prefix(Int(call.number("limit")))
     return .object(["data": .array(page.map(\.json)), "has_more": .bool(found.count > page.count)])

@@ -28,6 +28,8 @@ public final class StripeRun {
   private var customers: [PayingCustomer] = []
   private var copy: Copy?
   private var isCalm = true
+  /// By invoice number, the document that first had it, also in a history that was given up.
+  private var numbered: [String: String] = [:]
 
   private var stripe: StripeAccount { site.stripe }
 
@@ -160,6 +162,7 @@ public final class StripeRun {
     // A decision reaches Stripe seconds after it is made, if Stripe is up.
     isCalm = true
     for _ in 0..<2 { try work(afterSeconds: 2600) }
+    try checkInvoiceNumbers()
     self.copy = nil
     copy.restore()
     site.restart()
@@ -215,11 +218,26 @@ public final class StripeRun {
     }
   }
 
+  private func checkInvoiceNumbers() throws {
+    for customer in customers {
+      let select = "SELECT body FROM marquee_strong.billing WHERE user_id = \(customer.id) AND kind = 'document'"
+      for (index, body) in site.store.rows(select).enumerated() {
+        let document = try JSON(parsing: body)
+        guard let serial = document["serial"]?.integer, let day = document["day"]?.string else { continue }
+        let number = "\(day.prefix(4))-\(document["series_suffix"]?.string ?? "")-\(serial)"
+        let name = "document \(index + 1) of \(customer.email), of \(day) for \(document["total"]?.integer ?? 0)"
+        let first = numbered.updateValue(name, forKey: number) ?? name
+        if first != name { fail("the number \(number) is used twice: for \(first), and for \(name)") }
+      }
+    }
+  }
+
   private func compareLedgers() throws {
     isCalm = true
     passToNextEvening()
     for _ in 0..<3 { try work(afterSeconds: 2600) }
     try site.audit().problems.forEach(fail)
+    try checkInvoiceNumbers()
     for customer in customers {
       let select = "SELECT body FROM marquee_strong.billing WHERE user_id = \(customer.id) AND kind = 'entry'"
       let booked = try site.store.rows(select).reduce(0) {

@@ -37,10 +37,12 @@ public final class BillingService: Service {
     let links = CancellationLinks(tokens: bearerTokens, session: session, clock: clock)
     self.links = links
     let restores = RestoreLog(session: strong, world: world, epoch: options.restoreEpoch)
-    let numbers = InvoiceNumbers(session: strong)
+    let metrics = BillingMetrics(logger: logger)
+    let numbers = InvoiceNumbers(
+      session: strong, seriesGuard: SeriesGuard(provider: provider, session: strong, clock: clock))
     let queue = InvoiceQueue(
       session: session, numbers: numbers, restores: restores, clock: clock, featureLevel: options.featureLevel)
-    numbering = DocumentNumbering(numbers: numbers, queue: queue)
+    numbering = DocumentNumbering(numbers: numbers, queue: queue, metrics: metrics)
     let systems = options.events.map { events in
       events.urls.map {
         Subscriber.webhook(
@@ -62,7 +64,7 @@ public final class BillingService: Service {
       store: store, provider: provider, records: provider.records,
       differences: DifferenceTable(session: strong, clock: clock))
     processor = PaymentProcessor(
-      store: store, provider: provider, comparison: accounts, metrics: BillingMetrics(logger: logger), clock: clock)
+      store: store, provider: provider, comparison: accounts, metrics: metrics, clock: clock)
     let tasks = AccountTasks(processor: processor, numbering: numbering, subscribers: subscribers)
     schedule = Schedule(store: store, world: world, holder: options.hostID.description) {
       try await tasks.look(at: $0, dueBy: $1)

@@ -79,4 +79,8 @@ public protocol PaymentProvider: AnyObject {
   func dispute(_ id: String) async throws(ProviderFailure) -> Dispute
   /// All charges and refunds with a reference that were created since then, in any order.
   func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction]
+  /// The highest number of an invoice or credit note that it was given; 0 for none.
+  func lastInvoiceNumber(in series: String) async throws(ProviderFailure) -> Int64
+  /// Leaves a higher number as it is, unless that arrives during the call.
+  func raiseLastInvoiceNumber(to number: Int64, in series: String) async throws(ProviderFailure)
 }

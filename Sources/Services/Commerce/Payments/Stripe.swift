@@ -269,6 +269,16 @@ public final class Stripe: PaymentProvider {
     return details
   }
 
+  // MARK: Invoice numbers
+
+  public func lastInvoiceNumber(in series: String) async throws(ProviderFailure) -> Int64 {
+    try await StripeInvoiceNumbers(client: client, series: series).last()
+  }
+
+  public func raiseLastInvoiceNumber(to number: Int64, in series: String) async throws(ProviderFailure) {
+    try await StripeInvoiceNumbers(client: client, series: series).raise(to: number)
+  }
+
   // MARK: Lists
 
   public func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {

@@ -60,6 +60,11 @@ struct TestRecord: StoredObject {
   }
 }
 
+extension TestRecord {
+  /// Its amount is an invoice series' last number. It belongs to no account.
+  fileprivate init(series: String) { self.init(id: "in_none_\(series)", state: "numbered") }
+}
+
 /// Loop-bound.
 public final class TestProvider: PaymentProvider {
   private static let table = "marquee_strong.test_payments"
@@ -250,6 +255,29 @@ public final class TestProvider: PaymentProvider {
         _ = RequestContext(id: "").starting { self?.world.spawner.spawn { try? await self?.webhook(about: record) } }
       }
     }
+  }
+
+  // MARK: Invoice numbers
+
+  public func lastInvoiceNumber(in series: String) async throws(ProviderFailure) -> Int64 {
+    let record = TestRecord(series: series)
+    do {
+      let rows = try await available.execute(
+        "SELECT body FROM \(Self.table) WHERE user_id = ? AND id = ?", [.uuid(record.account), .text(record.id)])
+      return try rows.first.flatMap { TestRecord(try JSON(parsing: $0.required("body") as String)) }?.amount ?? 0
+    } catch { throw ProviderFailure("\(error)") }
+  }
+
+  /// Without a transaction, as at Stripe.
+  public func raiseLastInvoiceNumber(to number: Int64, in series: String) async throws(ProviderFailure) {
+    guard try await number > lastInvoiceNumber(in: series) else { return }
+    var record = TestRecord(series: series)
+    record.amount = number
+    do {
+      _ = try await available.execute(
+        "INSERT INTO \(Self.table) (body, user_id, id) VALUES (?, ?, ?)",
+        [.text(record.json.text), .uuid(record.account), .text(record.id)])
+    } catch { throw ProviderFailure("\(error)") }
   }
 
   // MARK: Its table

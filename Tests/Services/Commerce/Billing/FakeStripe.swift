@@ -34,6 +34,8 @@ final class FakeStripe: Fetch, FetchTransfer {
   private var cache: [String: (form: String, answer: Answer, seconds: Int64)] = [:]
   private var made = 0
   private var refundObjects: [JSON] = []
+  /// By series, the last invoice number.
+  private var invoiceNumbers: [String: String] = [:]
   /// By call, such as `POST payment_intents/ID/confirm`: answers given instead of doing the work, and after doing it.
   var instead: [String: Answer] = [:]
   var after: [String: Answer] = [:]
@@ -97,6 +99,7 @@ final class FakeStripe: Fetch, FetchTransfer {
       return .invalid("resource_missing", "No such customer: '\(customer)'")
     }
     let number = Int(id.drop { !$0.isNumber }) ?? 0
+    if let answer = performOnInvoiceNumbers(call, fields) { return answer }
     made += 1
     switch call {
     case "POST customers":
@@ -133,6 +136,19 @@ final class FakeStripe: Fetch, FetchTransfer {
     case "GET disputes/ID": return Answer(body: dispute(of: number))
     default: return .error(404, "invalid_request_error")
     }
+  }
+
+  private func performOnInvoiceNumbers(_ call: String, _ fields: [String: String]) -> Answer? {
+    if let series = fields["metadata[marquee_invoice_series]"] {
+      invoiceNumbers[series] = fields["metadata[marquee_last_invoice]"]
+      return Answer(body: .object([]))
+    }
+    guard call == "GET customers" else { return nil }
+    let holders = invoiceNumbers.map { series, last -> JSON in
+      let metadata = JSON.object(["marquee_invoice_series": .string(series), "marquee_last_invoice": .string(last)])
+      return .object(["id": "cus_numbers", "metadata": metadata])
+    }
+    return Answer(body: .object(["data": .array(holders)]))
   }
 
   /// Newest first, and only two at a time, so that every list has pages.

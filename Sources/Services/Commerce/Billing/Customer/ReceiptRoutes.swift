@@ -50,7 +50,7 @@ struct ReceiptRoutes {
     let (all, cursors) = (try await numbered(id).books.documents, Cursors(of: "documents"))
     let before = try cursors.offset(request.query)
     let page = all.indices.prefix(before == 0 ? all.count : before).suffix(Self.pageCount)
-    let shown = page.reversed().map { index in
+    let shown = page.reversed().filter { all[$0].serial != nil }.map { index in
       let claims = BearerClaims(
         subject: "\(id)", audience: Self.audience, issuedAt: now, expiresAt: now + 900, id: "\(index + 1)")
       let (document, url) = (all[index], "\(request.arrival.origin)/receipts/\(bearerTokens?.mint(claims) ?? "")")
@@ -76,7 +76,7 @@ struct ReceiptRoutes {
     let (code, format) = (request.parameters["code"] ?? "", request.parameters["format"])
     guard let claims = try? bearerTokens?.verify(code, audiences: [Self.audience], nowSeconds: world.clock.wallSeconds),
       let id = UUID(claims.subject), let place = claims.id.flatMap({ Int64($0) }), format == "html" || format == "pdf",
-      case let record = try await numbered(id),
+      case let record = try await numbered(id), record.books.documents[place: place]?.serial != nil,
       let receipt = Receipt(
         of: place, in: record.books, account: id, email: try await store.session.email(of: id),
         details: try await buyer(of: place, in: record), identity: brand.identity,

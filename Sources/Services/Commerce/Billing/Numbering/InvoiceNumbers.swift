@@ -31,27 +31,48 @@ final class InvoiceNumbers {
   private static let table = "marquee_strong.invoice_numbers"
   private static let maxTries = 32
 
+  let seriesGuard: SeriesGuard
   private let session: StrongSession
   /// By series, its last number as far as this node knows.
   private var last: [String: Int64] = [:]
   private let groups = GroupCommit<String, DocumentKey, Int64?>(maxItems: maxBatch)
 
-  init(session: StrongSession) { self.session = session }
+  init(session: StrongSession, seriesGuard: SeriesGuard) {
+    self.session = session
+    self.seriesGuard = seriesGuard
+  }
+
+  /// - Parameter isSerial: without it, a number that was assigned a moment ago may be missed.
+  static func last(in series: String, _ session: StrongSession, isSerial: Bool) async throws -> Int64 {
+    let select = SimpleStatement("SELECT series, last FROM \(table) WHERE series = ? LIMIT 1", [.text(series)])
+    let rows = isSerial ? try await session.read(select.text, select.values) : try await session.readCommitted(select)
+    return try rows.first?.optional("last") ?? 0
+  }
 
   /// Returns the document with its number from before a restore, or else moved to the current series.
   /// - Parameter suffixes: as `RestoreState.seriesSuffixes`.
   func afterRestores(_ document: Document, _ key: DocumentKey, suffixes: [String]) async throws -> Document {
     var moved = document
     // The old cluster may have used any later number of an earlier series.
-    for next in suffixes.dropFirst(suffixes.firstIndex { $0 == document.seriesSuffix }.map { $0 + 1 } ?? 0) {
-      let rows = try await session.read(
-        "SELECT serial FROM \(Self.table) WHERE series = ? AND user_id = ? AND document = ?",
-        [.text(moved.series)] + key.values)
-      moved.serial = try rows.first?.optional("serial")
+    var later = suffixes.dropFirst(suffixes.firstIndex { $0 == document.seriesSuffix }.map { $0 + 1 } ?? 0)
+    while true {
+      let next: String
+      if try await seriesGuard.isClosed(moved.series) {
+        // Closing it has settled its last transaction.
+        moved.serial = try await find([key], in: moved.series)[key]
+        next = SeriesGuard.suffix(after: moved.series)
+      } else if let suffix = later.popFirst() {
+        let rows = try await session.read(
+          "SELECT serial FROM \(Self.table) WHERE series = ? AND user_id = ? AND document = ?",
+          [.text(moved.series)] + key.values)
+        moved.serial = try rows.first?.optional("serial")
+        next = suffix
+      } else {
+        return moved
+      }
       if moved.serial != nil { return moved }
       moved.seriesSuffix = next
     }
-    return moved
   }
 
   /// The numbers that these documents already have. It runs no Paxos round, so it delays no numbering.
@@ -75,8 +96,9 @@ final class InvoiceNumbers {
 
   /// Numbers those that have no number yet, in one transaction unless another node interferes.
   /// - Parameter documents: at most `maxBatch`. They must have been written.
-  /// - Returns: the numbers of all of them.
+  /// - Returns: the numbers of all of them, or of none if the series is closed.
   func assign(_ documents: [DocumentKey], in series: String) async throws -> [DocumentKey: Int64] {
+    guard try await seriesGuard.mayContinue(series) else { return [:] }
     var serials: [DocumentKey: Int64] = [:]
     var unnumbered = Set(documents).sorted()
     for _ in 0..<Self.maxTries {

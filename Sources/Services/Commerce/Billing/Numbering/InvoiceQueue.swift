@@ -49,17 +49,21 @@ final class InvoiceQueue {
   /// Below level 4 the node that should read the queue may be of an older release.
   var isOpen: Bool { featureLevel().allows(.shardedBilling) }
 
-  /// - Parameter attempt: counted from 0. A repeated one goes into a later slot, in case this node's clock is so far
-  ///   behind that the current slot has already been read.
+  /// - Parameters:
+  ///   - restore: as it was when the document's series was chosen.
+  ///   - attempt: counted from 0. A repeated one goes into a later slot, in case this node's clock is so far behind
+  ///     that the current slot has already been read.
   /// - Returns: false if the table has not been created yet.
-  func submit(_ document: Document, _ key: DocumentKey, attempt: Int64) async throws -> Bool {
+  func submit(_ document: Document, _ key: DocumentKey, after restore: RestoreState, attempt: Int64) async throws
+    -> Bool
+  {
     let leadSeconds: Int64 = (1 << min(attempt, Self.maxLeadDoublings)) - 1
     let slot = (clock.wallMilliseconds + 1000 * leadSeconds) / Self.slotMilliseconds
     do {
       try await session.execute(
         "INSERT INTO marquee_strong.invoice_queue (slot, series, user_id, document, series_suffix)"
           + " VALUES (?, ?, ?, ?, ?)",
-        [.int(slot), .text(document.series)] + key.values + [.text(document.seriesSuffix ?? "")])
+        [.int(slot), .text(document.series)] + key.values + [.text(restore.seriesSuffixes.last ?? "")])
       return true
     } catch {
       guard error.saysSchemaIsMissing else { throw error }

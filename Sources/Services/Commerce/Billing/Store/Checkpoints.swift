@@ -1,4 +1,5 @@
 // How far billing's long-running jobs have come. A job that loses its row only repeats work.
+// `SeriesGuard` also notes here the invoice series that it has closed.
 
 import Base
 import Ledger
