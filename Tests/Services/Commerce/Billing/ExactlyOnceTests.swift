@@ -110,7 +110,9 @@ import Web
     bed.loop.pass(.seconds(6))
     try bed.round()
     let own = bed.runner.statements.filter { !$0.contains("billing_shards") && !$0.hasPrefix("SELECT due_at") }
-    #expect(try own.count == 13 && bed.audit().underWay == [])
+    // A batch of numbers is checked against the provider, and sent to it.
+    let checks = own.count { $0.contains("billing_checkpoints") || $0.hasPrefix("SELECT series, last") }
+    #expect(try own.count - checks == 13 && checks == 5 && bed.audit().underWay == [])
   }
 
   @Test func webhooksAreNotBelievedButLookedInto() throws {

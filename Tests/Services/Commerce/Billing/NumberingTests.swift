@@ -49,7 +49,7 @@ import Testing
 
   @Test func theQueueCostsAnAccountFewStatements() throws {
     try bed.rest()
-    let polls = ["billing_shard", "SELECT due_at", "SELECT series", "price_books", Self.batch]
+    let polls = ["billing_shard", "SELECT due_at", "SELECT series", "price_books", "billing_checkpoints", Self.batch]
     let own = bed.runner.statements.filter { statement in !polls.contains { statement.contains($0) } }
     #expect(own.count == 13 * Self.people.count)
   }

@@ -210,8 +210,13 @@ extension BillingBed {
     try bed.skip(days: 30)
     try bed.restore(first)
     try bed.skip(days: 2)
-    // It numbers the first invoice, which its account does not store yet.
-    let number = try bed.ask(.get, "/documents").json?["documents"]?[0]?["number"]?.string
+    // The first invoice has a number in the pause's series, which its account does not store yet.
+    var invoice = try #require(try bed.books().documents.first)
+    invoice.seriesSuffix = try bed.books().seriesSuffix
+    invoice.serial = try bed.loop.run { [series = invoice.series] in
+      try await self.bed.service.numbering.numbers.assign(DocumentKey(account: BillingBed.id(1), place: 1), in: series)
+    }
+    let number = try #require(invoice.number)
     try bed.restore(bed.backUp())
     try bed.resume()
     try bed.check()
