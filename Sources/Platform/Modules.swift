@@ -75,7 +75,8 @@ struct Module {
       Module(ViewingReportService.self) {
         ViewingReportService(
           session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, events: $0.events,
-          titles: $0.catalog, purgedTitles: $0.deletions.purgedTitles)
+          titles: $0.catalog, purgedTitles: $0.deletions.purgedTitles,
+          featureLevel: { [host = $0.host] in host.featureLevel })
       },
       Module(TrainingService.self) { $0.training },
       Module(BillingService.self) { $0.billing },

@@ -60,14 +60,25 @@ extension EventService: Service {
     let hours = try query["hours"].integer(in: 1...(group == "edge" ? 168 : 744))
     let videoID = try query.optional("video_id")?.identifier()
     var sums: [String: QualitySums] = [:]
-    for id in [videoID] + shelf.episodesWithLicensors(of: videoID ?? "") {
-      for (name, part) in try await quality.sums(by: group, hours: hours, of: id) {
-        sums[(group == "video_id" ? shelf.series(of: name) : nil) ?? name, default: QualitySums()].add(part)
+    for credit in videoID.map(credits(of:)) ?? [nil] {
+      for (name, part) in try await quality.sums(by: group, hours: hours, of: credit) {
+        sums[group == "video_id" ? titleID(ofCredit: name) : name, default: QualitySums()].add(part)
       }
     }
     let ordered = sums.sorted {
       group == "hour" ? $0.key < $1.key : ($1.value[.starts], $0.key) < ($0.value[.starts], $1.key)
     }
     return ordered.prefix(Self.maxShown).map { QualityTotals(name: $0, sums: $1) }
+  }
+
+  private func credits(of videoID: String) -> [Credit?] {
+    let own = [videoID] + shelf.episodesWithLicensors(of: videoID)
+    let inSeries = shelf.series(of: videoID).map { [Credit($0, episodeID: videoID)] } ?? []
+    return own.map { Credit($0) } + inSeries
+  }
+
+  private func titleID(ofCredit id: String) -> String {
+    let videoID = Credit(id: id).videoID
+    return shelf.series(of: videoID) ?? videoID
   }
 }

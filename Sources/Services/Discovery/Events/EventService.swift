@@ -22,6 +22,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   let shelf: Shelf
   private let session: AvailableSession
   private let world: World
+  private let featureLevel: () -> FeatureLevel
   private let titles: any TitleSource
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
   private var budgets = PlayedTimeBudgets()
@@ -41,6 +42,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     self.session = session
     self.shelf = shelf
     self.world = world
+    featureLevel = cluster.level
     self.titles = titles
     self.experiments = experiments
     self.isEdge = isEdge
@@ -119,10 +121,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   /// An app that names only the series is taken to play the episode of its bookmark.
   private func creditedID(of titleID: String, _ batch: EventBatch, _ profileID: UUID) async throws -> String {
     var episodeID = batch.videoID == titleID ? batch.episodeID : batch.videoID
-    if episodeID == nil, !shelf.episodesWithLicensors(of: titleID).isEmpty {
+    if episodeID == nil, shelf[titleID]?.card?.title.episodes.isEmpty == false {
       episodeID = try await session.read(ViewingTable.bookmark(of: titleID, profileID: profileID))?.bookmark.episodeID
     }
-    return shelf.creditedID(of: titleID, episodeID: episodeID)
+    return shelf.creditedID(of: titleID, episodeID: episodeID, at: featureLevel())
   }
 
   private func record(_ batch: EventBatch, of request: WebRequest) throws {

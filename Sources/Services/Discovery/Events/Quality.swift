@@ -162,14 +162,15 @@ final class Quality {
   /// The sums of the last hours, this one too.
   /// - Parameters:
   ///   - group: one of `groups`, `edge`, or `hour`, which is named by its beginning in milliseconds since 1970.
-  ///   - videoID: nil: of all titles.
-  func sums(by group: String, hours: Int64, of videoID: String?) async throws -> [String: QualitySums] {
+  ///   - credit: a series' includes its episodes. Nil: of all titles.
+  func sums(by group: String, hours: Int64, of credit: Credit?) async throws -> [String: QualitySums] {
     let table = group == "edge" ? "marquee.playback_quality_by_edge" : "marquee.playback_quality"
     var sums: [String: QualitySums] = [:]
     for hour in (0..<hours).map({ Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }) {
       try await session.scan(
-        "SELECT * FROM \(table) WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
-        [hour.value] + (videoID.map { [.text($0)] } ?? []), pageRows: Self.pageRows, spawner: world.spawner
+        "SELECT * FROM \(table) WHERE hour = ?" + (credit == nil ? "" : " AND video_id >= ? AND video_id < ?"),
+        [hour.value] + (credit.map { [.text($0.id), .text($0.end)] } ?? []), pageRows: Self.pageRows,
+        spawner: world.spawner
       ) { rows in
         for row in rows {
           let name = group == "hour" ? "\(hour.number * Hour.milliseconds)" : try row.required(group)

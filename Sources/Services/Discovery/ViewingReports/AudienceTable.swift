@@ -2,6 +2,7 @@
 
 import Base
 import Sessions
+import Titles
 import Web
 
 struct AudienceRow: APIObject {
@@ -13,9 +14,13 @@ struct AudienceRow: APIObject {
 
   mutating func list(_ field: inout APIFields) {
     var date = CivilTime.dateText(days: day)
+    let credit = Credit(id: videoID)
+    var titleID = credit.videoID
+    var episodeID = credit.episodeID
     field("profile_id", &profileID)
     field("day", &date)
-    field("video_id", &videoID)
+    field("video_id", &titleID)
+    field("episode_id", &episodeID)
     field("country", &country)
   }
 }

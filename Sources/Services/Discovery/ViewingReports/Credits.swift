@@ -12,8 +12,10 @@ struct Credits {
   /// The rows that a viewing counts in.
   func keys(_ creditedID: String, _ country: String, _ day: Int64) -> [ReportKey] {
     let date = CivilTime.dateText(days: day)
-    let videoID = shelf.series(of: creditedID) ?? purged[creditedID]?.seriesID ?? creditedID
-    let own = title(creditedID)?.licensor(in: country, on: date)
+    let credit = Credit(id: creditedID)
+    let playedID = credit.episodeID ?? credit.videoID
+    let videoID = shelf.series(of: playedID) ?? purged[playedID]?.seriesID ?? credit.videoID
+    let own = title(playedID)?.licensor(in: country, on: date)
     let licensor = own ?? title(videoID)?.licensor(in: country, on: date) ?? ""
     return [
       ReportKey(), ReportKey(grouping: .title, videoID: videoID), ReportKey(grouping: .licensor, licensor: licensor),

@@ -37,14 +37,19 @@ final class OfflineViewings {
   private let world: World
   private let titles: any TitleSource
   private let log: PlaybackLog
+  private let featureLevel: () -> FeatureLevel
   private var rates = RequestRates(perSecond: 1, burstSeconds: 200)
 
-  init(session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource, log: PlaybackLog) {
+  init(
+    session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource, log: PlaybackLog,
+    featureLevel: @escaping () -> FeatureLevel
+  ) {
     self.session = session
     self.shelf = shelf
     self.world = world
     self.titles = titles
     self.log = log
+    self.featureLevel = featureLevel
   }
 
   var route: Route {
@@ -79,7 +84,7 @@ final class OfflineViewings {
     }
     let limit = PlayedTime.limit(from: viewing.startedAtMilliseconds, until: now)
     let record = PlaybackRecord(
-      id: viewing.id, videoID: shelf.creditedID(of: titleID, episodeID: viewing.videoID),
+      id: viewing.id, videoID: shelf.creditedID(of: titleID, episodeID: viewing.videoID, at: featureLevel()),
       country: try shelf.viewer(of: request).region, startedAtMilliseconds: viewing.startedAtMilliseconds,
       isCompleted: viewing.isCompleted, offlineMilliseconds: min(viewing.playedMilliseconds, limit))
     guard try await log.accepts(profile, playing: titleID) else {

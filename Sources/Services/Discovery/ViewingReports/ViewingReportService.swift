@@ -16,14 +16,16 @@ public final class ViewingReportService: Service {
 
   public init(
     session: AvailableSession, shelf: Shelf, world: World, log: PlaybackLog, events: any PlayedTimeArchive,
-    titles: any TitleSource, purgedTitles: @escaping () async throws -> [String: DeletedTitle]
+    titles: any TitleSource, purgedTitles: @escaping () async throws -> [String: DeletedTitle],
+    featureLevel: @escaping () -> FeatureLevel
   ) {
     self.session = session
     self.log = log
     clock = world.clock
     queue = CountQueue(
       MonthCounter(session: session, shelf: shelf, world: world, events: events, purgedTitles: purgedTitles))
-    offline = OfflineViewings(session: session, shelf: shelf, world: world, titles: titles, log: log)
+    offline = OfflineViewings(
+      session: session, shelf: shelf, world: world, titles: titles, log: log, featureLevel: featureLevel)
   }
 
   public static var tables: [ServiceTable] { [PlaybackTable.table, AudienceTable.table] + ReportStore.tables }

@@ -135,12 +135,11 @@ public final class Shelf {
     return [id] + (episode.map { [$0.id] } ?? [])
   }
 
-  /// The ID under which reports record a viewing: the episode's if it has a licensor of its own, else the title's.
-  public func creditedID(of titleID: String, episodeID: String?) -> String {
-    guard let episodeID, series(of: episodeID) == titleID, self[episodeID]?.card?.title.hasLicensor == true else {
-      return titleID
-    }
-    return episodeID
+  /// The `Credit.id` under which reports record a viewing.
+  public func creditedID(of titleID: String, episodeID: String?, at level: FeatureLevel) -> String {
+    guard let episodeID, series(of: episodeID) == titleID else { return titleID }
+    if level.allows(.episodeLicensors) { return Credit(titleID, episodeID: episodeID).id }
+    return self[episodeID]?.card?.title.hasLicensor == true ? episodeID : titleID
   }
 
   public func episodesWithLicensors(of id: String) -> [String] {

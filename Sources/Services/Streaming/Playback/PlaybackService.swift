@@ -48,8 +48,9 @@ public final class PlaybackService: Service {
       outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
       session: session, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
-      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, recorder: recorder, world: world
-    )
+      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, recorder: recorder,
+      world: world,
+      featureLevel: featureLevel)
     encodes = EditorsEncodes(session: session, signer: signer, origins: origins, heldEncode: heldEncode)
     history = ViewingHistory(session: session, shelf: shelf, positions: positions, world: world)
     retentionRules = HistoryRetention(session: session, epochs: positions.epochs, spawner: world.spawner)

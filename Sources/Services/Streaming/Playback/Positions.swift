@@ -47,12 +47,14 @@ final class Positions {
   private let titles: any TitleSource
   private let plays: any PlayCounter
   private let world: World
+  private let featureLevel: () -> FeatureLevel
   /// The titles that positions were reported in lately, by what the reports call them.
   private var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
 
   init(
     session: AvailableSession, shelf: Shelf, titles: any TitleSource, episodes: EpisodePositions,
-    plays: any PlayCounter, recorder: (any PlaybackRecorder)?, world: World
+    plays: any PlayCounter, recorder: (any PlaybackRecorder)?, world: World,
+    featureLevel: @escaping () -> FeatureLevel
   ) {
     self.session = session
     self.shelf = shelf
@@ -61,6 +63,7 @@ final class Positions {
     self.plays = plays
     self.recorder = recorder
     self.world = world
+    self.featureLevel = featureLevel
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
   }
 
@@ -87,7 +90,8 @@ final class Positions {
       recorder?.note(
         PlaybackActivity(
           .position(milliseconds: position, isCompleted: isCompleted), playbackID: id, profile: profile,
-          videoID: shelf.creditedID(of: length.title.videoID, episodeID: length.title.episodeID), address: address,
+          videoID: shelf.creditedID(of: length.title.videoID, episodeID: length.title.episodeID, at: featureLevel()),
+          address: address,
           atMilliseconds: reportedAt))
     }
     if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {

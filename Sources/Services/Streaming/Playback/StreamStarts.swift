@@ -93,7 +93,7 @@ struct StreamStarts {
     recorder?.note(
       PlaybackActivity(
         .granted(region: grant.viewer.region), playbackID: sessionID, profile: client.profile,
-        videoID: shelf.creditedID(of: grant.feature.title.id, episodeID: grant.feature.episode?.id),
+        videoID: shelf.creditedID(of: grant.feature.title.id, episodeID: grant.feature.episode?.id, at: featureLevel()),
         address: client.address, atMilliseconds: clock.wallMilliseconds))
   }
 

@@ -3,6 +3,7 @@
 import Base
 import TestWeb
 import Testing
+import Web
 
 @testable import ViewingReports
 
@@ -67,6 +68,52 @@ import Testing
     bed.pass(rounds: 6)
     if isDeleted { try deleteAndPurgeTheSeries() }
     #expect(try statement() == ["East Cedar GB 3"])
+  }
+
+  private func watchTheEpisode() throws {
+    try send(minutes: [2], of: bed.begin("cedar-1", as: 0))
+    #expect(try sendOffline(minutes: 1, of: "cedar-1") == 204)
+    #expect(try statement() == ["South Cedar GB 3"])
+  }
+
+  @Test func aLicensorThatAnEpisodeGetsLaterHasItsEarlierViewing() throws {
+    try watchTheEpisode()
+    try bed.put("cedar-1", #""title":"One","licensor":"East""#)
+    #expect(try statement() == ["East Cedar GB 3"])
+    #expect(try bed.report(by: .licensor).rows.map { [$0.figures.viewers, $0.figures.plays] } == [[1, 2]])
+    try bed.put("cedar-1", #""title":"One""#)
+    #expect(try statement() == ["South Cedar GB 3"])
+  }
+
+  @Test func anEpisodesViewingStaysWithItsSeriesUntilAnotherHasIt() throws {
+    try watchTheEpisode()
+    try bed.put("cedar", #""title":"Cedar","type":"series","licensor":"South","episodes":[]"#)
+    #expect(try statement() == ["South Cedar GB 3"])
+    let episode = #"{"season_number":1,"episode_number":1,"episode_id":"cedar-1","title":"One"}"#
+    try bed.put("elm", #""title":"Elm","type":"series","licensor":"West","episodes":[\#(episode)]"#)
+    #expect(try statement() == ["West Elm GB 3"])
+  }
+
+  @Test func aPurgedEpisodeWithoutALicensorCountsForItsSeries() throws {
+    try bed.put("cedar-1", #""title":"One""#)
+    try watchTheEpisode()
+    try deleteAndPurgeTheSeries()
+    #expect(try statement() == ["South Cedar GB 3"])
+  }
+
+  @Test func qualityTotalsAddUpASeries() throws {
+    try watchTheEpisode()
+    try send(minutes: [1], of: bed.begin("birch", as: 0))
+    bed.pass(rounds: 6)
+    let events = try #require(bed.hosts[0].services.first { "\(type(of: $0))" == "EventService" })
+    let admin = Site(RouteTable(events.routes), loop: bed.loop)
+    func totals(_ filter: String) throws -> [String] {
+      let token = admin.token(scopes: ["operations"])
+      let sums = try admin.ask(.get, "/quality?by=video_id&hours=2\(filter)", token: token, json: "").json?["sums"]
+      return (sums?.array ?? []).map { "\($0["name"]?.string ?? "") \($0["played_ms"]?.integer ?? 0)" }
+    }
+    #expect(try totals("") == ["birch 60000", "cedar 120000"] && totals("&video_id=ceda") == [])
+    #expect(try totals("&video_id=cedar") == ["cedar 120000"] && totals("&video_id=cedar-1") == ["cedar 120000"])
   }
 
   private func deleteAndPurgeTheSeries() throws {
