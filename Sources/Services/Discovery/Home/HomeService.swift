@@ -141,7 +141,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     let session = session.acting(for: .user(profile.userID))
     // A catalogue that is still loading may lack a series that the profile has begun.
     let hasAllTitles = shelf.isWhole
-    var isWhole = await visitor.taste.read(profile.id, session)
+    var isWhole = await visitor.taste.read(profile.id, session, shelf)
     if isWhole { isWhole = await visitor.taste.readDetours(profile.id, session, shelf, spawner: world.spawner) }
     let age = RequestContext.hasLackedQuorum || !hasAllTitles ? Self.maxUnsureAge : Self.maxTasteAge
     visitor.known = isWhole ? (profile.epoch, world.clock.now + age) : nil

@@ -39,7 +39,7 @@ struct Taste: Equatable {
   }
 
   /// - Returns: whether both halves were read.
-  mutating func read(_ profileID: UUID, _ session: AvailableSession) async -> Bool {
+  mutating func read(_ profileID: UUID, _ session: AvailableSession, _ shelf: Shelf) async -> Bool {
     let bookmarks = ViewingTable.bookmarks(of: profileID, limit: 5000)
     // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
     let history = ViewingTable.history(of: profileID, limit: 20)
@@ -48,7 +48,7 @@ struct Taste: Equatable {
     if let first = found[0], let second = found[1],
       let read = try? Self.watched(bookmarks.decode(first) + history.decode(second))
     {
-      watched = read
+      watched = Self.followingMovedEpisodes(read, shelf)
     }
     if let list = found[2], let rows = found[3], let read = try? Marks(list: list, marks: rows) { marks = read }
     return found.allSatisfy { $0 != nil }
@@ -82,6 +82,21 @@ struct Taste: Equatable {
       after: one.bookmark, regular: detour?.regular)
     let isGuess = detour == nil && title.isInSpecial(one.bookmark) && resumption?.episode?.isSpecial == false
     return isGuess ? nil : resumption
+  }
+
+  /// A bookmark in an episode that has moved also counts for its present series, unless that has a newer one.
+  private static func followingMovedEpisodes(_ watched: [Watched], _ shelf: Shelf) -> [Watched] {
+    var known: Set<String> = []
+    return watched.flatMap { one -> [Watched] in
+      let episodeID = one.bookmark.episodeID ?? one.videoID
+      guard !episodeID.isEmpty, let seriesID = shelf.series(of: episodeID), seriesID != one.videoID else {
+        return [one]
+      }
+      var moved = one
+      moved.videoID = seriesID
+      moved.bookmark.episodeID = episodeID
+      return [moved, one]
+    }.filter { known.insert($0.videoID).inserted }
   }
 
   private static func watched(_ rows: [ViewingRow]) throws -> [Watched] {

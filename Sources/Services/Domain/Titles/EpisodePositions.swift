@@ -1,5 +1,8 @@
 // Stores `SeriesProgress`. The episode that is playing has its position in the series' bookmark, so a heartbeat writes
 // nothing here. A position is copied here when its player stops, or before another episode takes the bookmark.
+//
+// Rows are keyed by series, and editors can move an episode. So when a series' episodes have changed since a profile
+// last used it, the profile's other rows are searched for them.
 
 import Base
 import Sessions
@@ -29,17 +32,19 @@ public struct EpisodePositions {
     "marquee.episode_positions",
     """
     Where a profile left each episode, for two years, unless the series' bookmark is newer. A row with an empty
-    episode_id says that the series' viewing history has been copied here.
+    episode_id says that the viewing history and other series' rows have been copied here. Its position_ms is a hash
+    of the series' episodes at that time.
     """,
     """
     (profile_id UUID, series_id TEXT, episode_id TEXT, position_ms BIGINT, is_watched BOOLEAN, PRIMARY KEY
     ((profile_id), series_id, episode_id)) WITH default_time_to_live = 63072000
     """)
 
-  private static let historyMark = ""
+  private static let searchMark = ""
+  private static let latestViewings = 20
   private static let select =
-    "SELECT profile_id, series_id, episode_id, position_ms, is_watched, WRITETIME(position_ms) AS written_at"
-    + " FROM marquee.episode_positions WHERE profile_id = ?"
+    "SELECT profile_id, series_id, episode_id, position_ms, is_watched, WRITETIME(position_ms) AS written_at,"
+    + " WRITETIME(is_watched) AS marked_at FROM marquee.episode_positions WHERE profile_id = ?"
   private static let delete = "DELETE FROM marquee.episode_positions WHERE profile_id = ?"
   private static let concurrentWrites = 64
 
@@ -59,21 +64,37 @@ public struct EpisodePositions {
 
   /// - Parameter bookmark: the result of `ViewingTable.bookmark`.
   public func progress(in series: Title, of profileID: UUID, bookmark: ViewingRow?) async throws -> SeriesProgress {
-    var progress = SeriesProgress()
-    for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(series.id)]) {
-      progress.entries[row.episodeID] = row.entry
+    let latest = spawner.begin {
+      try await session.read(ViewingTable.latestViewings(of: profileID, limit: Self.latestViewings))
     }
-    guard let bookmark else { return progress }
-    if progress.entries[Self.historyMark] == nil { try await addHistory(of: series, profileID, to: &progress) }
-    let last = try bookmark.bookmark
-    progress.bookmark = last
-    progress.add(
-      last, isFinished: series.progress(at: last, shelf) == nil, timestamp: try bookmark.writtenAtMicroseconds ?? 0)
+    var stored = SeriesProgress()
+    for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(series.id)]) {
+      stored.entries[row.episodeID] = row.entry
+    }
+    let search = stored.entries.removeValue(forKey: Self.searchMark)
+    var progress = stored
+    let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
+    if let last = try bookmark?.bookmark {
+      progress.bookmark = last
+      add(last, of: series, timestamp: writtenAt, to: &progress)
+    }
+    if search?.resumeMilliseconds != series.episodesDigest {
+      if search == nil, bookmark != nil { try await addHistory(of: series, profileID, to: &progress) }
+      try await addMovedEpisodes(of: series, profileID, to: &progress, stored: stored, bookmarkTimestamp: writtenAt)
+    }
+    // A player may have had its bookmark overwritten by one that did not notice it, and then have lost its node.
+    let ids = series.episodeIDs
+    for row in (try? await latest.result().get()) ?? [] {
+      guard let viewing = try row.bookmark(inOneOf: ids) else { continue }
+      // An imported viewing is written long after it took place.
+      let end = try (row.atMilliseconds &+ CivilTime.millisecondsPerDay) &* 1000
+      add(viewing, of: series, timestamp: min(try row.writtenAtMicroseconds ?? 0, end), to: &progress)
+    }
     return progress
   }
 
   public func all(of profileID: UUID) async throws -> [EpisodePosition] {
-    try await read(Self.select, [.uuid(profileID)]).filter { $0.episodeID != Self.historyMark }
+    try await read(Self.select, [.uuid(profileID)]).filter { $0.episodeID != Self.searchMark }
   }
 
   private func read(_ text: String, _ values: [CQLValue]) async throws -> [EpisodePosition] {
@@ -83,7 +104,7 @@ public struct EpisodePositions {
         for row in rows {
           let entry = try SeriesProgress.Entry(
             resumeMilliseconds: row.optional("position_ms") ?? 0, isWatched: row.optional("is_watched") ?? false,
-            timestamp: row.optional("written_at") ?? 0)
+            timestamp: row.optional("written_at") ?? 0, markTimestamp: row.optional("marked_at") ?? .min)
           found.append(
             try EpisodePosition(
               profileID: row.required("profile_id"), seriesID: row.required("series_id"),
@@ -95,27 +116,76 @@ public struct EpisodePositions {
     return found
   }
 
+  private func add(_ viewing: Bookmark, of series: Title, timestamp: Int64, to progress: inout SeriesProgress) {
+    progress.add(viewing, isFinished: series.progress(at: viewing, shelf) == nil, timestamp: timestamp)
+  }
+
+  // MARK: Searching elsewhere
+
   /// Earlier releases kept a position for each episode only in the history. A copy is dated at its viewing's start, so
   /// it replaces nothing newer and outlives no deletion.
   private func addHistory(of series: Title, _ profileID: UUID, to progress: inout SeriesProgress) async throws {
-    var viewings: [ViewingRow] = []
     try await session.scanHistory(of: profileID, spawner: spawner) { rows in
-      viewings += try rows.filter { try $0.videoID == series.id }
+      for row in rows where try row.videoID == series.id {
+        add(try row.bookmark, of: series, timestamp: try row.atMilliseconds &* 1000 &- 1, to: &progress)
+      }
       return true
     }
-    let stored = progress
-    for row in viewings.reversed() {
-      let viewing = try row.bookmark
-      progress.add(
-        viewing, isFinished: series.progress(at: viewing, shelf) == nil, timestamp: try row.atMilliseconds &* 1000 &- 1)
+  }
+
+  /// Reads all of the profile's positions, and copies those that `stored` lacks, with their own timestamps.
+  private func addMovedEpisodes(
+    of series: Title, _ profileID: UUID, to progress: inout SeriesProgress, stored: SeriesProgress,
+    bookmarkTimestamp: Int64
+  ) async throws {
+    let all: [EpisodePosition]
+    let moved: MovedEpisodes
+    do { (all, moved) = try await search(for: series, profileID) } catch  where RequestContext.hasLackedQuorum {
+      return
     }
+    for position in moved.positions { progress.merge(position.entry, as: position.episodeID) }
+    for one in moved.bookmarks { add(one.bookmark, of: series, timestamp: one.timestamp, to: &progress) }
+    var copies = progress.entries.filter { $1 != stored[$0] }.sorted { $0.key < $1.key }.map {
+      Self.insert($1, as: $0, of: series.id, profileID, clearsMark: $1.markTimestamp > .min)
+    }
+    let newest = moved.bookmarks.last.flatMap { $0.timestamp > bookmarkTimestamp ? $0 : nil }
+    if let newest { progress.bookmark = newest.bookmark }
     guard featureLevel().allows(.episodePositions), !RequestContext.hasLackedQuorum else { return }
-    let copies = progress.entries.filter { $1.timestamp > stored[$0].timestamp }.sorted { $0.key < $1.key }.map {
-      Self.insert($1, as: $0, of: series.id, profileID)
+    copies += all.filter { $0.seriesID != series.id && isOutdatedMark($0) }.map {
+      Self.insertSearchMark(
+        digest: 0, of: $0.seriesID, profileID, timestamp: max(session.nextTimestamp(), $0.entry.timestamp + 1))
     }
-    let mark = SeriesProgress.Entry(timestamp: session.nextTimestamp())
     try await write(copies)
-    try await write([Self.insert(mark, as: Self.historyMark, of: series.id, profileID)])
+    if let newest {
+      let copy = ViewingTable.setBookmark(
+        newest.bookmark, of: series.id, profileID: profileID, atMilliseconds: newest.timestamp / 1000)
+      _ = try await session.execute(copy, timestampMicroseconds: newest.timestamp)
+    }
+    // A series that the profile has only looked at leaves no trace.
+    guard !progress.entries.isEmpty || progress.bookmark != nil else { return }
+    let timestamp = session.nextTimestamp()
+    try await write([
+      Self.insertSearchMark(digest: series.episodesDigest, of: series.id, profileID, timestamp: timestamp)
+    ])
+  }
+
+  private func search(for series: Title, _ profileID: UUID) async throws -> ([EpisodePosition], MovedEpisodes) {
+    let bookmarks = spawner.begin { try await session.read(ViewingTable.datedBookmarks(of: profileID)) }
+    let all = try await read(Self.select, [.uuid(profileID)])
+    return (all, try await MovedEpisodes(into: series, positions: all, bookmarks: bookmarks.result().get()))
+  }
+
+  /// Such a mark would hold again if an episode that has left its series came back.
+  private func isOutdatedMark(_ row: EpisodePosition) -> Bool {
+    let digest = row.entry.resumeMilliseconds
+    return row.episodeID == Self.searchMark && digest != 0 && digest != shelf[row.seriesID]?.card?.title.episodesDigest
+  }
+
+  private static func insertSearchMark(digest: Int64, of seriesID: String, _ profileID: UUID, timestamp: Int64)
+    -> SimpleStatement
+  {
+    insert(
+      SeriesProgress.Entry(resumeMilliseconds: digest, timestamp: timestamp), as: searchMark, of: seriesID, profileID)
   }
 
   // MARK: Writing
@@ -147,6 +217,24 @@ public struct EpisodePositions {
       seriesID.map { SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text($0)]) }
       ?? SimpleStatement(Self.delete, [.uuid(profileID)])
     try await ifTableExists { try await session.execute(deletion, timestampMicroseconds: timestamp) }
+  }
+
+  /// Deletes what other titles have about a series' episodes, or the next search would bring it back.
+  /// - Returns: the titles whose bookmarks were deleted.
+  public func forgetMovedEpisodes(of series: Title, _ profileID: UUID, timestamp: Int64) async throws -> [String] {
+    let (_, moved) = try await search(for: series, profileID)
+    let deletions =
+      moved.bookmarks.map { ViewingTable.deleteBookmark(of: $0.videoID, profileID: profileID) }
+      + moved.positions.map {
+        SimpleStatement(
+          Self.delete + " AND series_id = ? AND episode_id = ?",
+          [.uuid(profileID), .text($0.seriesID), .text($0.episodeID)])
+      }
+    for start in stride(from: 0, to: deletions.count, by: Self.concurrentWrites) {
+      let some = Array(deletions[start...].prefix(Self.concurrentWrites))
+      _ = try await session.execute(some, timestampMicroseconds: timestamp)
+    }
+    return moved.bookmarks.map(\.videoID)
   }
 
   /// An older node's erasure would miss these rows.

@@ -1,13 +1,15 @@
 // One profile's position and watched mark in each episode of a series.
 
 public struct SeriesProgress: Sendable {
-  public struct Entry: Sendable {
+  public struct Entry: Equatable, Sendable {
     /// 0 once the episode is finished.
     public var resumeMilliseconds: Int64 = 0
     /// It stays set while the episode is watched again.
     public var isWatched = false
     /// Microseconds since 1970.
     var timestamp = Int64.min
+    /// When `isWatched` was last set or cleared.
+    var markTimestamp = Int64.min
   }
 
   /// The series' bookmark, which is in the episode that was played last.
@@ -26,11 +28,25 @@ public struct SeriesProgress: Sendable {
     return Bookmark(episodeID: id, positionMilliseconds: position, isCompleted: position == 0 && self[id].isWatched)
   }
 
-  /// Ignores a viewing that is older than the episode's entry.
   mutating func add(_ viewing: Bookmark, isFinished: Bool, timestamp: Int64) {
-    guard let id = viewing.episodeID, timestamp > self[id].timestamp else { return }
-    entries[id] = Entry(
-      resumeMilliseconds: isFinished ? 0 : viewing.positionMilliseconds, isWatched: isFinished || self[id].isWatched,
-      timestamp: timestamp)
+    guard let id = viewing.episodeID else { return }
+    let entry = Entry(
+      resumeMilliseconds: isFinished ? 0 : viewing.positionMilliseconds, isWatched: isFinished, timestamp: timestamp,
+      markTimestamp: isFinished ? timestamp : .min)
+    merge(entry, as: id)
+  }
+
+  /// The newer position wins, and so does the newer mark.
+  mutating func merge(_ other: Entry, as episodeID: String) {
+    var entry = self[episodeID]
+    if other.timestamp > entry.timestamp {
+      entry.resumeMilliseconds = other.resumeMilliseconds
+      entry.timestamp = other.timestamp
+    }
+    if other.markTimestamp > entry.markTimestamp {
+      entry.isWatched = other.isWatched
+      entry.markTimestamp = other.markTimestamp
+    }
+    entries[episodeID] = entry
   }
 }

@@ -21,6 +21,13 @@ public struct ViewingRow {
         isCompleted: try row.optional("completed") ?? false)
     }
   }
+
+  /// Nil unless it is in one of these episodes, which may have been a film or part of another series then.
+  public func bookmark(inOneOf episodeIDs: Set<String>) throws(QueryFailure) -> Bookmark? {
+    var found = try bookmark
+    if found.episodeID == nil { found.episodeID = try videoID }
+    return found.episodeID.map(episodeIDs.contains) == true ? found : nil
+  }
 }
 
 public enum ViewingTable {
@@ -67,6 +74,21 @@ public enum ViewingTable {
     rows(
       "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks"
         + " WHERE profile_id = ?", [.uuid(profileID)], limit: limit)
+  }
+
+  /// With `videoID`, `bookmark` and `writtenAtMicroseconds`.
+  static func datedBookmarks(of profileID: UUID) -> TableRead<[ViewingRow]> {
+    rows(
+      "SELECT video_id, episode_id, position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
+        + " WHERE profile_id = ?", [.uuid(profileID)], limit: nil)
+  }
+
+  /// With `videoID`, `bookmark`, `atMilliseconds` and `writtenAtMicroseconds`.
+  static func latestViewings(of profileID: UUID, limit: Int) -> TableRead<[ViewingRow]> {
+    rows(
+      "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at,"
+        + " WRITETIME(progress_ms) AS written_at FROM marquee.viewing_history WHERE profile_id = ?",
+      [.uuid(profileID)], limit: limit)
   }
 
   /// The newest first.

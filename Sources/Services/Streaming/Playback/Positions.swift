@@ -6,6 +6,9 @@
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
 // bookmark that stands, since another node's clock may be ahead.
+//
+// Two devices of a profile that play two episodes of a series share its bookmark. The later one finds the other's
+// recent position there. For as long as it keeps finding one, it copies both to their episodes before it writes.
 
 import Base
 import Sessions
@@ -97,6 +100,9 @@ final class Positions {
     if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
       if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
       sitting.watchedAt = last.watchedAt
+      if last.sharesBookmark {
+        try await keepEpisodes(of: &sitting, replacing: bookmark(of: sitting.report.videoID, profile))
+      }
       if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
         sitting.settledPosition = last.settledPosition
         sitting.replicatedAt = last.replicatedAt(after: sitting)
@@ -130,13 +136,9 @@ final class Positions {
         Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
     }
     let isNewest = sitting.timestamp > writtenAt
-    let videoID = sitting.report.videoID
     let last = try row?.bookmark
     let isSameEpisode = last?.episodeID == sitting.report.episodeID
-    if isNewest, let last, last.episodeID != nil, !isSameEpisode || undoesFinish(last, sitting) {
-      try await episodes.keep(last, of: videoID, profileID: profile.id, timestamp: writtenAt)
-    }
-    if !isNewest { try await keepInEpisode(sitting) }
+    if isNewest { try await keepEpisodes(of: &sitting, replacing: row) } else { try await keepInEpisode(sitting) }
     try await write(sitting, isNewest: isNewest)
     guard isNewest else { return isSameEpisode ? last?.resumeMilliseconds ?? 0 : sitting.report.resumeMilliseconds }
     let replaced = sittings.get(sitting.key)
@@ -145,9 +147,22 @@ final class Positions {
     return sitting.report.resumeMilliseconds
   }
 
-  private func undoesFinish(_ last: Bookmark, _ sitting: Sitting) -> Bool {
+  /// Copies to their episodes the position that this report will overwrite, and its own if that may be overwritten.
+  private func keepEpisodes(of sitting: inout Sitting, replacing row: ViewingRow?) async throws {
+    sitting.sharedUntil = sittings.get(sitting.key)?.sharedUntil ?? .min
     let videoID = sitting.report.videoID
-    return episodes.isFinished(last, of: videoID) && !episodes.isFinished(sitting.position, of: videoID)
+    if let last = try row?.bookmark, last.episodeID != nil {
+      let writtenAt = try row?.writtenAtMicroseconds ?? 0
+      let isOtherEpisode = last.episodeID != sitting.report.episodeID
+      let isFinished = episodes.isFinished(last, of: videoID)
+      if isOtherEpisode || (isFinished && !episodes.isFinished(sitting.position, of: videoID)) {
+        try await episodes.keep(last, of: videoID, profileID: sitting.profileID, timestamp: writtenAt)
+      }
+      if isOtherEpisode, !isFinished {
+        sitting.sharedUntil = max(sitting.sharedUntil, min(writtenAt, sitting.timestamp) + Sitting.sharingMicroseconds)
+      }
+    }
+    if sitting.sharesBookmark { try await keepInEpisode(sitting) }
   }
 
   private func keepInEpisode(_ sitting: Sitting) async throws {
@@ -206,7 +221,11 @@ final class Positions {
   private func checkPosition(_ report: PositionReport) async throws -> TitleLength {
     let named = PlayedTitle(videoID: report.videoID, episodeID: report.episodeID)
     let position = report.positionMilliseconds - Self.maxBeyondEndMilliseconds
-    if let known = lengths.get(named), position <= known.milliseconds, world.clock.now < known.until { return known }
+    if let known = lengths.get(named), position <= known.milliseconds, world.clock.now < known.until,
+      !hasMoved(known.title)
+    {
+      return known
+    }
     let length = try await length(of: named)
     lengths.set(named, length)
     guard position <= length.milliseconds else {
@@ -215,8 +234,21 @@ final class Positions {
     return length
   }
 
-  private func length(of named: PlayedTitle) async throws -> TitleLength {
+  private func hasMoved(_ played: PlayedTitle) -> Bool {
+    shelf.series(of: played.episodeID ?? played.videoID).map { $0 != played.videoID } ?? false
+  }
+
+  /// A player goes on naming the series that its episode began in.
+  private func title(holding named: PlayedTitle) async throws -> Title? {
     let title = try await titles.title(holding: named.videoID)
+    guard let id = named.episodeID, title?.isSeries == true, title?.episode(id) == nil,
+      let holder = try await titles.title(holding: id), holder.episode(id) != nil
+    else { return title }
+    return holder
+  }
+
+  private func length(of named: PlayedTitle) async throws -> TitleLength {
+    let title = try await title(holding: named)
     let episode = try title?.episode(named: named.videoID, named.episodeID)
     if episode == nil, title?.episodes.isEmpty == false { throw PlaybackFailure.noEpisode }
     let encode = try await session.sharing(maxAge: .zero).read(

@@ -15,6 +15,8 @@ struct Sitting {
   /// A heartbeat's position goes to other datacenters once theirs is this old, which is once between two
   /// updates of the history.
   private static let maxRemoteLagMicroseconds = maxLagMilliseconds * 1000 / 2
+  /// After so long without a report, a player's node reads the bookmark again. It allows for clocks that differ.
+  static let sharingMicroseconds: Int64 = 30_000_000
 
   var profileID: UUID
   /// The last one.
@@ -28,7 +30,10 @@ struct Sitting {
   var settledPosition: Int64
   /// The timestamp of the last bookmark that went to all datacenters; nil if that is this one.
   var replicatedAt: Int64?
+  /// Until this timestamp, another device may be writing the same bookmark for another episode.
+  var sharedUntil = Int64.min
 
+  var sharesBookmark: Bool { timestamp < sharedUntil }
   var key: Key { Key(profileID: profileID, videoID: report.videoID) }
   var bookmark: SimpleStatement {
     ViewingTable.setBookmark(position, of: report.videoID, profileID: profileID, atMilliseconds: timestamp / 1000)

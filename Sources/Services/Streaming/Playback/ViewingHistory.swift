@@ -123,9 +123,17 @@ struct ViewingHistory {
     let writtenAt = try await positions.bookmark(of: videoID, profile)?.writtenAtMicroseconds
     let timestamp = max(session.nextTimestamp(), writtenAt ?? 0)
     positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
+    var episodeIDs: Set<String> = []
+    if let series = shelf[videoID]?.card?.title, !series.episodes.isEmpty {
+      episodeIDs = series.episodeIDs
+      for id in try await positions.episodes.forgetMovedEpisodes(of: series, profile.id, timestamp: timestamp) {
+        positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: id))
+      }
+    }
     try await session.scan(ViewingTable.history(of: profile.id), pageRows: 500, spawner: world.spawner) { rows in
-      let deletions = try rows.filter { try $0.videoID == videoID }.map { row in
-        ViewingTable.deleteViewing(of: videoID, profileID: profile.id, atMilliseconds: try row.atMilliseconds)
+      let viewings = try rows.filter { try $0.videoID == videoID || $0.bookmark(inOneOf: episodeIDs) != nil }
+      let deletions = try viewings.map { row in
+        ViewingTable.deleteViewing(of: try row.videoID, profileID: profile.id, atMilliseconds: try row.atMilliseconds)
       }
       _ = try await session.execute(deletions, timestampMicroseconds: timestamp)
       return true

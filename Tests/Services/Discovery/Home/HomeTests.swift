@@ -111,6 +111,11 @@ private final class Sources: StatementRunner {
     #expect(try rows()["genre_science_fiction"] != nil && rows()["for_you"]?.count == Page.rowTitles)
   }
 
+  @Test func continueWatchingFollowsAnEpisodeThatHasMoved() throws {
+    try watch("earlier-series", percent: 30, episode: "e5")
+    #expect(try rows()["continue_watching"] == ["s"])
+  }
+
   @Test func chartsHoldOnlyPlayableTitlesThatWerePlayed() throws {
     let upcoming = ["f0", "f1", "f2", "f299"]
     for id in upcoming { company.shelf.set(rights: nil, isEncoded: false, of: id) }
