@@ -10,7 +10,7 @@ data_directory: data
 media_directory: ""
 
 # The nodes to contact first, as HOST or HOST:PORT. Use the same list in the same order on every node:
-# the first seed creates the cluster. If empty, this node is its own seed.
+# the first seed creates the cluster. If empty, the first of host_addresses, or else this node.
 seeds: [127.0.0.1, 127.0.0.2, 127.0.0.3]
 
 # The node's datacenter.
