@@ -168,7 +168,9 @@ let modules: [Module] = [
     "Sources/Services/Framework/Restoring",
     imports: ["Base", "Codec", "Data", "Metadata", "Ring", "Sessions", "Web", "World"]),
   Module("Sources/Services/Domain/Viewers", imports: ["Base", "Sessions", "Web", "World"]),
-  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"]),
+  Module(
+    "Sources/Services/Domain/Titles",
+    imports: ["Base", "Codec", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "CLocale", "Crypto", "World"], system: ["Glibc"],
     tests: ["TestWorld"]),
