@@ -107,7 +107,7 @@ final class Positions {
         sitting.settledPosition = last.settledPosition
         sitting.replicatedAt = last.replicatedAt(after: sitting)
         sittings.set(sitting)
-        _ = try await session.execute(
+        _ = try await session.skippingSync.execute(
           sitting.bookmark, timestampMicroseconds: sitting.timestamp, isSparse: sitting.replicatedAt != nil)
         return report.resumeMilliseconds
       }
@@ -191,7 +191,7 @@ final class Positions {
   }
 
   private func replicate(_ sitting: Sitting) async throws {
-    _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
+    _ = try await session.skippingSync.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
   }
 
   /// Brings the history and other datacenters to where the bookmark is. If that fails, or the node dies first, the
