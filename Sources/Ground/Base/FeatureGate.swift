@@ -14,8 +14,8 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles, profilePreferences
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
   case retention, cdnSegments, settingsComparison, indexPlans
-  case refreshRetries, orderedEdits, adoptedBackups, keptRevocations, movedEpisodes, episodeLicensors
-  case checkedInvoiceNumbers, trackRemovals
+  case refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
+  case trackRemovals
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -85,9 +85,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .orderedEdits: (6, "Edits of a title that apply one after the other across nodes")
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")
     case .keptRevocations: (6, "Revocations that a restore keeps")
-    case .movedEpisodes: (6, "Positions that follow an episode to another series")
     case .episodeLicensors: (6, "Viewing sums for each episode")
-    case .checkedInvoiceNumbers: (6, "The newest invoice number at the payment provider")
     case .trackRemovals: (6, "Removed tracks that stay removed after a new encode")
     }
   }
