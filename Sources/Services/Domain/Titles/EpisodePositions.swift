@@ -211,12 +211,15 @@ public struct EpisodePositions {
     try await session.write(Self.insert(entry, as: episodeID, of: seriesID, profileID, clearsMark: true))
   }
 
-  /// - Parameter seriesID: nil for all.
-  public func forget(_ seriesID: String?, of profileID: UUID, timestamp: Int64) async throws {
-    let deletion =
-      seriesID.map { SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text($0)]) }
-      ?? SimpleStatement(Self.delete, [.uuid(profileID)])
+  public func forgetAll(of profileID: UUID, timestamp: Int64) async throws {
+    let deletion = SimpleStatement(Self.delete, [.uuid(profileID)])
     try await ifTableExists { try await session.execute(deletion, timestampMicroseconds: timestamp) }
+  }
+
+  /// Empty while the table is not in use.
+  public func deletions(of seriesID: String, profileID: UUID) -> [SimpleStatement] {
+    guard featureLevel().allows(.episodePositions) else { return [] }
+    return [SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])]
   }
 
   /// Deletes what other titles have about a series' episodes, or the next search would bring it back.

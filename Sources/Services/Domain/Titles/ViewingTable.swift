@@ -136,10 +136,11 @@ public enum ViewingTable {
       "DELETE FROM marquee.bookmarks WHERE profile_id = ? AND video_id = ?", [.uuid(profileID), .text(videoID)])
   }
 
-  public static func deleteViewing(of videoID: String, profileID: UUID, atMilliseconds: Int64) -> SimpleStatement {
+  /// - Parameter starts: when each began, in milliseconds since 1970.
+  public static func deleteViewings(of videoID: String, profileID: UUID, starts: [Int64]) -> SimpleStatement {
     SimpleStatement(
-      "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND video_id = ? AND watched_at = ?",
-      [.uuid(profileID), .text(videoID), .timestamp(atMilliseconds)])
+      "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND video_id = ? AND watched_at IN ?",
+      [.uuid(profileID), .text(videoID), .list(starts.map { .timestamp($0) })])
   }
 
   public static func deleteViewings(of profileID: UUID, before milliseconds: Int64) -> SimpleStatement {

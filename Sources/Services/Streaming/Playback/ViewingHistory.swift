@@ -58,6 +58,8 @@ struct ViewingHistory {
   private static let pageViewings = 50
   /// For each profile in one export.
   private static let maxHistoryRows = 2000
+  /// So many deletions fit into one batch, whatever their IDs.
+  private static let viewingsAtOnce = 250
 
   let session: AvailableSession
   let shelf: Shelf
@@ -88,7 +90,7 @@ struct ViewingHistory {
   }
 
   func forget(profile profileID: UUID) async throws {
-    try await positions.episodes.forget(nil, of: profileID, timestamp: Person.endMicroseconds(world.clock))
+    try await positions.episodes.forgetAll(of: profileID, timestamp: Person.endMicroseconds(world.clock))
     let deletions = ViewingTable.deleteAll(of: profileID)
     _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
   }
@@ -130,21 +132,32 @@ struct ViewingHistory {
         positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: id))
       }
     }
+    var viewings: [ViewingRow] = []
     try await session.scan(ViewingTable.history(of: profile.id), pageRows: 500, spawner: world.spawner) { rows in
-      let viewings = try rows.filter { try $0.videoID == videoID || $0.bookmark(inOneOf: episodeIDs) != nil }
-      let deletions = try viewings.map { row in
-        ViewingTable.deleteViewing(of: try row.videoID, profileID: profile.id, atMilliseconds: try row.atMilliseconds)
-      }
-      _ = try await session.execute(deletions, timestampMicroseconds: timestamp)
+      viewings += try rows.filter { try $0.videoID == videoID || $0.bookmark(inOneOf: episodeIDs) != nil }
       return true
     }
+    // The newest go last, so a title whose removal a crash has interrupted is still listed.
+    while viewings.count > Self.viewingsAtOnce {
+      let count = min(Self.viewingsAtOnce, viewings.count - Self.viewingsAtOnce)
+      let oldest = try Self.deletions(of: viewings.suffix(count), profile.id)
+      _ = try await session.execute(oldest, timestampMicroseconds: timestamp)
+      viewings.removeLast(count)
+    }
+    var deletions = try Self.deletions(of: viewings[...], profile.id)
     // Made-up ids leave no tombstones.
     if writtenAt != nil || shelf[videoID] != nil {
-      let deletion = ViewingTable.deleteBookmark(of: videoID, profileID: profile.id)
-      _ = try await session.execute([deletion], timestampMicroseconds: timestamp)
-      try await positions.episodes.forget(videoID, of: profile.id, timestamp: timestamp)
+      deletions.append(ViewingTable.deleteBookmark(of: videoID, profileID: profile.id))
+      deletions += positions.episodes.deletions(of: videoID, profileID: profile.id)
     }
+    try await session.writeTogether(deletions, timestampMicroseconds: timestamp)
     try await positions.epochs.advance(profile.id)
+  }
+
+  private static func deletions(of viewings: ArraySlice<ViewingRow>, _ profileID: UUID) throws -> [SimpleStatement] {
+    try Dictionary(grouping: viewings) { try $0.videoID }.sorted { $0.key < $1.key }.map { videoID, rows in
+      ViewingTable.deleteViewings(of: videoID, profileID: profileID, starts: try rows.map { try $0.atMilliseconds })
+    }
   }
 
   var routes: [Route] {

@@ -22,6 +22,11 @@ public struct SimpleStatement: Equatable, Sendable {
     self.text = text
     self.values = values
   }
+
+  init(batch statements: [SimpleStatement]) {
+    self.init(
+      "BEGIN BATCH \(statements.map(\.text).joined(separator: "; ")); APPLY BATCH", statements.flatMap(\.values))
+  }
 }
 
 /// Rather answers from one replica than not at all. Loop-bound.
@@ -100,6 +105,18 @@ public final class AvailableSession {
   ) async throws(QueryFailure) -> [Rows] {
     let options = SessionOptions(timestampMicroseconds: timestampMicroseconds ?? nextTimestamp())
     return try await outcomes(of: statements, options).map { result throws(QueryFailure) in try result.get() }
+  }
+
+  /// Writes all of the statements or none, in a logged batch of at most 50 KiB. If no other node can hold the batch
+  /// log, they are written side by side.
+  public func writeTogether(_ statements: [SimpleStatement], timestampMicroseconds: Int64) async throws(QueryFailure) {
+    guard !statements.isEmpty else { return }
+    do throws(QueryFailure) {
+      _ = try await execute(SimpleStatement(batch: statements), timestampMicroseconds: timestampMicroseconds)
+    } catch {
+      guard error.lacksReplicas else { throw error }
+      _ = try await execute(statements, timestampMicroseconds: timestampMicroseconds)
+    }
   }
 
   /// Reads side by side, for who goes on without what fails or is late.

@@ -137,7 +137,7 @@ public final class StrongSession {
 
   /// The same as `change` for several of one partition: all of them, or none.
   public func change(_ statements: [SimpleStatement]) async throws(QueryFailure) -> ChangeOutcome {
-    let text = "BEGIN BATCH \(statements.map(\.text).joined(separator: "; ")); APPLY BATCH"
-    return try await change(text, statements.flatMap(\.values))
+    let batch = SimpleStatement(batch: statements)
+    return try await change(batch.text, batch.values)
   }
 }
