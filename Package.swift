@@ -212,8 +212,9 @@ let modules: [Module] = [
     "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Sessions", "Titles", "Web", "World"],
     tests: ["Access", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Content/Artwork", imports: ["Base", "Crypto", "HTTP", "Media", "Sessions", "Titles", "Web"],
-    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "World"]),
+    "Sources/Services/Content/Artwork",
+    imports: ["Base", "Crypto", "HTTP", "Media", "Sessions", "Titles", "Web", "World"],
+    tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",

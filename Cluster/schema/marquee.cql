@@ -152,6 +152,10 @@ CREATE TABLE IF NOT EXISTS publications (video_id TEXT PRIMARY KEY, details TEXT
 CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT,
   PRIMARY KEY ((video_id), version)) WITH default_time_to_live = 34560000;
 
+-- The pieces that the large versions of a title share, for 500 days.
+CREATE TABLE IF NOT EXISTS title_version_chunks (video_id TEXT, digest TEXT, content BLOB, PRIMARY KEY ((video_id),
+  digest)) WITH default_time_to_live = 43200000;
+
 -- Which titles have changed, by minutes since 1970, for search indexes and other systems, for a week. title is the new
 -- JSON, where that is known.
 CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT, what TEXT, members TEXT, title

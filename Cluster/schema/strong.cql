@@ -171,3 +171,11 @@ CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
 
 -- A row for each node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
+
+-- Orders the edits of titles and of artwork: a lease, the last edit's timestamp, and its ID while it is unfinished.
+CREATE TABLE IF NOT EXISTS edit_journals (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP,
+  written_at BIGINT, edit_id UUID, part_count INT);
+
+-- The writes of an unfinished edit, for at most 30 days.
+CREATE TABLE IF NOT EXISTS edit_parts (edit_id UUID, part INT, content BLOB, PRIMARY KEY ((edit_id), part)) WITH
+  default_time_to_live = 2592000;

@@ -82,7 +82,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .settingsComparison: (5, "The comparison of all nodes' settings in marquee doctor")
     case .indexPlans: (5, "Intersected indexes, indexes within a partition, and filtered or static vector indexes")
     case .refreshRetries: (6, "Retries of a refresh that void the earlier answer")
-    case .orderedEdits: (6, "Edits of a title that apply one after the other across nodes")
+    case .orderedEdits: (6, "Edits of titles that are always ordered, and large versions that share chunks")
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")
     case .keptRevocations: (6, "Revocations that a restore keeps")
     case .episodeLicensors: (6, "Viewing sums for each episode")

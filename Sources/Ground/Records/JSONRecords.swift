@@ -11,6 +11,7 @@ struct JSONRecords {
   private static let closeBracket = UInt8(ascii: "]")
   private static let quote = UInt8(ascii: "\"")
   private static let comma = UInt8(ascii: ",")
+  private static let maxRepairs = 32
 
   let stream: TextStream
   let layout: RecordLayout
@@ -66,9 +67,9 @@ struct JSONRecords {
   }
 
   private func readLines(_ each: (Record) throws -> Void) throws {
-    while let line = try stream.nextLine(maxBytes: Limits.objectBytes) {
+    while let line = try stream.nextLine(maxBytes: layout.maxObjectBytes) {
       guard var bytes = line.bytes else {
-        try each(Record(line: line.number, problem: "The line \(Self.tooLong(Limits.objectBytes))"))
+        try each(Record(line: line.number, problem: "The line \(Self.tooLong(layout.maxObjectBytes))"))
         continue
       }
       // Files that were joined have a byte order mark each.
@@ -86,9 +87,11 @@ struct JSONRecords {
     return Record(line: line, names: members.map(\.key), cells: members.map { .value($0.value) })
   }
 
-  private static func record(_ bytes: [UInt8], line: Int, repairsLeft: Int = 32) -> Record {
+  private static func record(_ bytes: [UInt8], line: Int, repairsLeft: Int = maxRepairs) -> Record {
     do {
-      return record(try JSON(parsing: bytes), line: line)
+      var parsed = record(try JSON(parsing: bytes), line: line)
+      parsed.hasExplicitNulls = repairsLeft == maxRepairs
+      return parsed
     } catch {
       let faultLine = line + bytes.prefix(error.offset).count { $0 == 0x0A }
       let before = bytes.prefix(error.offset)
@@ -107,7 +110,7 @@ struct JSONRecords {
 
   private func readRecord(_ each: (Record) throws -> Void) throws {
     let line = stream.line
-    try each(Self.record(try value(), line: line))
+    try each(Self.record(try value(maxBytes: layout.maxObjectBytes), line: line))
   }
 
   private func readArray(_ each: (Record) throws -> Void) throws {

@@ -29,6 +29,8 @@ public struct Record: Equatable, Sendable {
   public var cells: [RecordCell] = []
   /// Why it has no cells. The records after it can still be read.
   public var problem: String?
+  /// Whether its nulls were written as JSON's null, and do not stand for a table's empty cells.
+  public var hasExplicitNulls = false
 }
 
 /// Why the rest of a file cannot be read.

@@ -7,6 +7,8 @@ public struct RecordLayout {
   var isHeader: ([String]) -> Bool
   var headerAdvice: String
   var listNames: Set<String>
+  /// The limit for one JSON record.
+  public var maxObjectBytes = Limits.objectBytes
 
   /// - Parameters:
   ///   - headerAdvice: what to tell a user whose table has no header.

@@ -97,7 +97,7 @@ final class Admission {
     let route = request.route
     let droppableFrom = clock.now + Self.minWaitBeforeDrop
     // A client may save a position or end its stream as it leaves.
-    let isWantedAnyway = route.method == .put || route.method == .delete
+    let isWantedAnyway = [.put, .patch, .delete].contains(route.method)
     scheduler.enqueue(Workload(route.priority, .request), bytes: head.byteCount) { [self] in
       let now = clock.now
       guard !isWantedAnyway, now >= droppableFrom, request.context.isAbandoned(now: now) else { return start(nil) }

@@ -17,7 +17,7 @@ extension Dispatcher {
   }
 
   func preflight(_ head: RequestHead) -> WebResponse {
-    var methods: [HTTPMethod] = [.get, .head, .post, .put, .delete]
+    var methods: [HTTPMethod] = [.get, .head, .post, .put, .patch, .delete]
     if !head.target.segments.isEmpty {
       switch table.find(.options, head.target.segments) {
       case .nothing: return completed(Problem.notFound().response)

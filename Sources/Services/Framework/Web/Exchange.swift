@@ -121,7 +121,8 @@ public struct WebRequest {
   mutating func readJSON(members: [String], maxBytes: Int) async throws(Problem) {
     let usual = "application/json"
     let type = head.value(of: "content-type") ?? usual
-    guard type == usual || type.lowercased().prefix(while: { $0 != ";" && $0 != " " }) == usual else {
+    let allowed = head.method == .patch ? [usual, "application/merge-patch+json"] : [usual]
+    guard type == usual || allowed.contains(String(type.lowercased().prefix { $0 != ";" && $0 != " " })) else {
       throw Problem(415, "media-type", "Unsupported media type", "The body must be application/json.")
     }
     let bytes: [UInt8]

@@ -35,6 +35,7 @@ public final class AvailableSession {
   let clock: any Clock
   private let wholeUntil: () -> Int64?
   private let shared: Shared
+  private var needsQuorum = false
 
   /// One for all who act through one session, so that what is written in one tick has an order.
   private final class Shared {
@@ -71,6 +72,13 @@ public final class AvailableSession {
 
   /// As `Session.skippingSync`.
   public var skippingSync: AvailableSession { AvailableSession(session.skippingSync, clock, wholeUntil, shared) }
+
+  /// For work under a lease: it runs at QUORUM, across datacenters, and never falls back to one replica.
+  public var atQuorum: AvailableSession {
+    let strict = AvailableSession(session, clock, wholeUntil, shared)
+    strict.needsQuorum = true
+    return strict
+  }
 
   /// For what must never be wrong.
   public var strong: StrongSession { StrongSession(session: session) }
@@ -162,6 +170,10 @@ public final class AvailableSession {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     var first = options
+    if needsQuorum {
+      first.consistency = .quorum
+      return session.execute(statement.text, statement.values, options: first, completion: completion)
+    }
     // The second try needs time, too.
     if let deadline = options.deadline { first.deadline = clock.now + (deadline - clock.now) / 2 }
     session.execute(statement.text, statement.values, options: first) { [session, wholeUntil] result in
