@@ -3,8 +3,10 @@ import json
 import re
 import subprocess
 import time
+from functools import partial
 
 import pytest
+from account_client import race
 from cluster import MARQUEE, address, expect, load_schemas, request, wait_until
 from harness import running_cluster
 from test_accounts import ask, sign_up
@@ -53,6 +55,35 @@ def test_a_catalogue_is_imported_while_nodes_die(directory):
             lambda: (answer := search(3, device, profile, "q=zanzibar"))[0] == 200 and answer, 30, "the last node answers")
         expect(headers["Consistency"].startswith("one"), f"it says that it is {headers['Consistency']}")
         expect(json.loads(body)["titles"][0]["title"] == "Zanzibar", f"it finds {body}")
+
+
+def test_edits_through_three_nodes_apply_one_after_the_other(directory):
+    with running_cluster(directory, 3) as cluster:
+        load_schemas()
+        secret = cluster.directory / "token-secret"
+        token = cluster.marquee("token", "--scope", "content", "--secret-file", secret).split()[0]
+
+        def call(number, method, body=None, headers=None):
+            url = f"http://{address(number % 3 + 1)}:8080/api/v1/catalog/film"
+            return request(method, url, body, token, headers, seconds=30)
+
+        wait_until(lambda: all(call(node, "PUT", {"title": "Film"})[0] == 204 for node in range(3)), 30, "it is added")
+        merge_patch = {"Content-Type": "application/merge-patch+json"}
+        patches = [partial(call, n, "PATCH", {"artwork": {f"kind{n}": "/a"}}, merge_patch) for n in range(30)]
+        assert [answer[0] for answer in race(patches)] == [204] * 30
+        assert len(json.loads(call(0, "GET")[2])["artwork"]) == 30
+
+        for turn in range(5):
+            condition = {"If-Match": call(turn, "GET")[1]["ETag"]}
+            puts = [partial(call, n, "PUT", {"title": f"{turn} {n}"}, condition) for n in range(6)]
+            statuses = [answer[0] for answer in race(puts)]
+            assert sorted(statuses) == [204] + [412] * 5
+            assert json.loads(call(turn, "GET")[2])["title"] == f"{turn} {statuses.index(204)}"
+
+        cluster.kill(2)
+        cluster.kill(3)
+        assert call(0, "PATCH", {"title": "Alone"})[0] == 503
+        assert wait_until(lambda: call(0, "GET")[0] == 200, 30, "the last node still shows it")
 
 
 def test_a_spreadsheet_is_checked_imported_and_exported(directory):

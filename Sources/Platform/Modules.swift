@@ -232,7 +232,8 @@ final class Assembly {
   private lazy var converter = Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work)
 
   fileprivate lazy var artwork = ArtworkService(
-    session: session, shelf: shelf, converter: converter, drawnPoster: catalog.drawnPoster)
+    session: session, shelf: shelf, converter: converter, world: world,
+    featureLevel: { [host] in host.featureLevel }, drawnPoster: catalog.drawnPoster)
 
   // MARK: Discovery
 

@@ -2,6 +2,7 @@
 
 import HTTP
 import Media
+import Sessions
 import Titles
 import Web
 
@@ -65,9 +66,10 @@ extension ArtworkService: Service {
       Route(
         .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
         summary: "Removes an uploaded image. A video frame or a generated poster replaces it, if there is one.",
-        answers: [(204, "The image was removed."), (404, "No such kind of artwork.")]
+        answers: [(204, "The image was removed."), (404, "No such kind of artwork."), (503, "Too few nodes are up.")]
       ) { request in
-        try await self.store.removeUpload(request.kind, of: request.videoID)
+        let removal = ArtworkEdit(videoID: request.videoID, kind: try request.kind)
+        try await self.journal.perform { removal }
         return WebResponse(204)
       },
     ]
@@ -78,12 +80,21 @@ extension ArtworkService: Service {
     try await converter.admit(or: Problem.busy("Other images are being resized.")) {
       let image = try await request.body.collect(maxBytes: StillImage.maxUploadBytes)
       guard try await store.hasTitle(id) || shelf.series(of: id) != nil else { throw ArtworkFailure.noTitle }
-      // Variants have tags, the upload has none: only * matches it.
-      let tag = try await store.hasUpload(kind, of: id) ? "" : nil
-      guard Precondition(request.head, tag: tag) == .holds else { throw Problem.preconditionFailed }
-      try await put(image, kind, of: id, from: .editor)
+      // Also before the resizing, which a library import would otherwise pay for each image on each run.
+      try await checkPrecondition(of: request, in: store)
+      let edit = ArtworkEdit(videoID: id, kind: kind, images: try await resized(image, kind, from: .editor))
+      try await journal.perform {
+        try await checkPrecondition(of: request, in: ArtworkStore(session: store.session.atQuorum))
+        return edit
+      }
     }
     return WebResponse(204)
+  }
+
+  private func checkPrecondition(of request: WebRequest, in store: ArtworkStore) async throws {
+    // Variants have tags, the upload has none: only * matches it.
+    let tag = try await store.hasUpload(request.kind, of: request.videoID) ? "" : nil
+    guard Precondition(request.head, tag: tag) == .holds else { throw Problem.preconditionFailed }
   }
 
   private func show(_ kind: ArtworkKind, _ request: WebRequest) async throws -> WebResponse {

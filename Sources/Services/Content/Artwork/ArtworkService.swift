@@ -1,9 +1,11 @@
 // A title's pictures: what an editor has uploaded, else a frame of the film, else (for a poster) one that is drawn.
 
+import Base
 import Media
 import Sessions
 import Titles
 import Web
+import World
 
 enum ArtworkFailure: ProblemConvertible {
   case noTitle, noKind, noArtwork, notAnImage, damaged, tooLarge
@@ -35,12 +37,19 @@ public final class ArtworkService {
   public typealias DrawnPoster = (_ videoID: String) async throws -> WebResponse
 
   let store: ArtworkStore
+  let journal: EditJournal<ArtworkEdit>
   let shelf: Shelf
   let converter: Converter
   let drawnPoster: DrawnPoster
 
-  public init(session: AvailableSession, shelf: Shelf, converter: Converter, drawnPoster: @escaping DrawnPoster) {
+  public init(
+    session: AvailableSession, shelf: Shelf, converter: Converter, world: World,
+    featureLevel: @escaping () -> FeatureLevel, drawnPoster: @escaping DrawnPoster
+  ) {
     store = ArtworkStore(session: session)
+    journal = EditJournal(
+      "artwork", session: session, world: world, featureLevel: featureLevel,
+      apply: ArtworkStore(session: session.atQuorum).apply)
     self.shelf = shelf
     self.converter = converter
     self.drawnPoster = drawnPoster
@@ -48,11 +57,15 @@ public final class ArtworkService {
 
   public static var tables: [ServiceTable] { ArtworkStore.tables }
 
+  public var jobs: [BackgroundJob] { [journal.job(named: "finish_artwork_edits")] }
+
   /// Makes the pictures that are shown while editors have uploaded none.
   /// - Parameter still: a frame of the film, as JPEG.
   /// - Throws: where ffmpeg, the disk or the store fails; it may be tried again.
   public func take(still: [UInt8], of videoID: String) async throws {
-    for kind in [ArtworkKind.poster, .backdrop, .thumbnail] { try await put(still, kind, of: videoID, from: .frame) }
+    for kind in [ArtworkKind.poster, .backdrop, .thumbnail] {
+      try await store.put(resized(still, kind, from: .frame), kind, of: videoID, from: .frame)
+    }
   }
 
   public func removeImages(of videoID: String) async throws { try await store.removeAll(of: videoID) }
@@ -62,12 +75,12 @@ public final class ArtworkService {
   /// The same for a poster that is not generated.
   public func hasPoster(among videoIDs: [String]) async -> Bool? { await store.has(.poster, among: videoIDs) }
 
-  func put(_ image: [UInt8], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
+  func resized(_ image: [UInt8], _ kind: ArtworkKind, from origin: ArtworkOrigin) async throws -> [[UInt8]] {
     guard let conversion = Resizing.conversion(of: image, to: kind, from: origin) else {
       throw ArtworkFailure.notAnImage
     }
     do {
-      try await store.put(converter.convert(image, conversion), kind, of: id, from: origin)
+      return try await converter.convert(image, conversion)
     } catch let failure as ConversionFailure {
       throw failure == .tooLarge ? ArtworkFailure.tooLarge : ArtworkFailure.damaged
     }

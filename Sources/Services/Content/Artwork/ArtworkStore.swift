@@ -55,8 +55,12 @@ struct ArtworkStore {
     try await session.execute(statements("SELECT tag FROM \(Self.editorsRow)", kind, id)).allSatisfy { !$0.isEmpty }
   }
 
-  func removeUpload(_ kind: ArtworkKind, of id: String) async throws(QueryFailure) {
-    _ = try await session.execute(statements("DELETE FROM \(Self.editorsRow)", kind, id))
+  func apply(_ edit: ArtworkEdit, at timestamp: Int64) async throws {
+    guard edit.images.isEmpty else {
+      return try await put(edit.images, edit.kind, of: edit.videoID, from: .editor, at: timestamp)
+    }
+    _ = try await session.execute(
+      statements("DELETE FROM \(Self.editorsRow)", edit.kind, edit.videoID), timestampMicroseconds: timestamp)
   }
 
   func removeAll(of id: String) async throws(QueryFailure) {
@@ -70,13 +74,15 @@ struct ArtworkStore {
 
   /// All have one timestamp: of two uploads at once the same wins in every size.
   /// - Parameter images: in the order of `kind.variants`.
-  func put(_ images: [[UInt8]], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
+  func put(
+    _ images: [[UInt8]], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin, at timestamp: Int64? = nil
+  ) async throws {
     _ = try await session.execute(
       zip(kind.variants, images).map { variant, image in
         SimpleStatement(
           "INSERT INTO marquee.artwork (video_id, variant, origin, tag, image) VALUES (?, ?, ?, ?, ?)",
           [.text(id), .text(variant.name), .text(origin.rawValue), .text(StoredImage.tag(of: image)), .blob(image)])
-      })
+      }, timestampMicroseconds: timestamp)
   }
 }
 

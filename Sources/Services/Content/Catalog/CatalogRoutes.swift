@@ -47,7 +47,7 @@ extension CatalogService: Service {
   private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 
   public var routes: [Route] {
-    let episodes = EpisodeRoutes(store: store, clock: world.clock)
+    let episodes = EpisodeRoutes(store: store, edits: edits, clock: world.clock)
     return viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute] + episodes.routes
   }
 
@@ -136,8 +136,8 @@ extension CatalogService: Service {
         let id = request.parameters["video_id"] ?? ""
         let version = try request.query.optional("version")?.text()
         let json =
-          if let version { try await self.store.title(id, version: version) } else {
-            try await self.lookup.entry(id)?.shown.json
+          if let version { try await self.store.versions.title(id, version: version) } else {
+            try await self.edits.journal.read { try await self.lookup.entry(id) }?.shown.json
           }
         guard let json else { throw version == nil ? Shelf.noTitle : .notFound("The title has no such version.") }
         return WebResponse(tagged: json.utf8, for: request)
@@ -148,24 +148,33 @@ extension CatalogService: Service {
         answers: [(200, "The versions, newest first."), Self.noStore],
         result: .response(APIList<TitleVersion>.self)
       ) { request in
-        WebResponse(APIList(try await self.store.versions(of: request.parameters["video_id"] ?? "")))
+        WebResponse(APIList(try await self.store.versions.list(of: request.parameters["video_id"] ?? "")))
       },
       Route(
-        .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: 1 << 20, operation: "putTitle",
-        summary: "Creates or replaces a title. The change appears in search within two seconds.",
-        body: .request(Title.self),
-        answers: [
-          (204, "The title was saved."), (400, "The title is malformed."),
-          (409, "The title was deleted, or an upgrade is unfinished."),
-          (412, "If-Match does not match the current version."),
-          Self.noStore,
-        ]
-      ) { request in
-        let id = try request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes)
-        try await TitleEditor(lookup: self.lookup, clock: self.world.clock).put(Title(request.json, id: id), request)
-        return WebResponse(204)
-      },
+        .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: UInt64(TitleLimits.maxTextBytes),
+        operation: "putTitle", summary: "Creates or replaces a title. The change appears in search within two seconds.",
+        body: .request(Title.self), answers: Self.editAnswers
+      ) { try await self.edit($0, replaces: true) },
+      Route(
+        .patch, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: UInt64(TitleLimits.maxTextBytes),
+        operation: "patchTitle",
+        summary: "Changes the named fields, as a JSON merge patch: null clears one. With title, it can create a title.",
+        body: .request(TitlePatch.self), answers: Self.editAnswers + [(404, "No such title.")]
+      ) { try await self.edit($0, replaces: false) },
     ]
+  }
+
+  private static let editAnswers = [
+    (204, "The title was saved."), (400, "The title is malformed."),
+    (409, "The title was deleted, the catalogue is full, or an upgrade is unfinished."),
+    (412, "If-Match does not match the current version."), (413, "The title would be larger than 1 MiB."),
+    (503, "Too few nodes are up for a quorum, or other edits keep the catalogue busy."),
+  ]
+
+  private func edit(_ request: WebRequest, replaces: Bool) async throws -> WebResponse {
+    let change = try TitleRequest(request, replaces: replaces)
+    try await edits.perform(for: request) { try await TitleEditor(transaction: $0).apply(change) }
+    return WebResponse(204)
   }
 
   private var bulkRoutes: [Route] {
@@ -178,20 +187,24 @@ extension CatalogService: Service {
       ) { request in
         try await self.index.knowEpisodes()
         let cursors = Cursors(of: "catalog")
-        let (titles, next) = try await self.store.page(after: cursors.place(request.query))
+        let last = try cursors.place(request.query)
+        let (titles, next) = try await self.edits.journal.read { try await self.store.page(after: last) }
         let shown = titles.compactMap(self.exported)
         return WebResponse(
-          ExportPage(titles: shown.map { APIVerbatim($0.json) }, nextCursor: cursors.cursor(at: next)))
+          ExportPage(titles: shown.map { APIVerbatim($0.exportedJSON) }, nextCursor: cursors.cursor(at: next)))
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
-        summary: "Creates or replaces titles from NDJSON (one JSON object per line). Safe to retry.",
-        body: .binary, answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
+        summary: "Adds titles, or changes the fields that each line of NDJSON names: null clears one. Safe to retry.",
+        body: .binary,
+        query: [
+          RouteField("replace", .boolean, isRequired: false, "Clears the fields that a line lacks, as PUT does.")
+        ],
+        answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
         result: .response(ImportReport.self)
       ) { request in
-        try await self.index.knowEpisodes()
-        let titles = TitleImport(
-          store: self.store, editor: request.bearer?.subject ?? "", nowMilliseconds: self.world.clock.wallMilliseconds)
+        let replaces = try request.query.optional("replace")?.boolean() ?? false
+        let titles = TitleImport(edits: self.edits, editor: request.bearer?.subject ?? "", replaces: replaces)
         return WebResponse(try await titles.run(request.body))
       },
       Route(

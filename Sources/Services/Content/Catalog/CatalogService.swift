@@ -18,7 +18,8 @@ public final class CatalogService: TitleSource {
     TitleTable.tables + [CatalogStore.publications, EncodeTable.table, LicenceTable.table]
   public static let principal = "catalog"
   public static var tables: [ServiceTable] {
-    TitleTable.tables + [CatalogStore.publications, CatalogStore.versions] + ChangeList.tables + [CatalogDigest.table]
+    let titles = TitleTable.tables + [CatalogStore.publications] + TitleVersions.tables
+    return titles + ChangeList.tables + [CatalogDigest.table] + EditJournalTables.all
   }
 
   /// Each takes a worker thread.
@@ -27,6 +28,7 @@ public final class CatalogService: TitleSource {
   var listsRunning = 0
   let store: CatalogStore
   let index: CatalogIndex
+  let edits: CatalogEdits
   let shelf: Shelf
   let world: World
   private var genres: GenreLanguages
@@ -45,13 +47,34 @@ public final class CatalogService: TitleSource {
       session: session, changes: ChangeList(session: session, world: world), shelf: shelf, featureLevel: featureLevel)
     index = CatalogIndex(
       store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers, nodeCount: nodeCount)
+    edits = CatalogEdits(store: store, index: index, world: world)
     self.shelf = shelf
     self.world = world
     genres = GenreLanguages(brand: brand)
   }
 
   public var jobs: [BackgroundJob] {
-    [BackgroundJob("follow_catalog", every: CatalogIndex.followInterval) { _ in try await self.index.update() }]
+    [
+      BackgroundJob("follow_catalog", every: CatalogIndex.followInterval) { _ in try await self.index.update() },
+      edits.journal.job(named: "finish_title_edits"),
+    ]
+  }
+
+  public var findings: [ServiceFinding] {
+    let size = "\(shelf.entryCount) of at most \(shelf.maxEntries) titles and episodes"
+    if shelf.hasOverflowed {
+      return [
+        ServiceFinding(
+          "catalogue", "the catalogue has \(size), and more that search and the desk do not show",
+          remedy: "Delete titles, then restart the node.", severity: .failure)
+      ]
+    }
+    guard shelf.entryCount * 10 >= shelf.maxEntries * 9 else { return [] }
+    return [
+      ServiceFinding(
+        "catalogue", "the catalogue has \(size); at the limit, new ones are refused",
+        remedy: "Delete titles that you no longer offer, with marquee title delete.")
+    ]
   }
 
   /// Has every node read a title again.

@@ -1,4 +1,4 @@
-// Titles in the store, and what they were before.
+// Titles in the store.
 
 import Base
 import Sessions
@@ -10,7 +10,6 @@ struct CatalogStore {
   /// Titles that are read side by side.
   private static let batchTitles = 64
   private static let pageSeries = 4
-  private static let maxVersions = 1000
 
   private(set) var session: AvailableSession
   let changes: ChangeList
@@ -23,6 +22,15 @@ struct CatalogStore {
     store.session = session.sharing(maxAge: .zero)
     return store
   }
+
+  /// For the reads and writes of an edit.
+  var atQuorum: CatalogStore {
+    var store = self
+    store.session = session.atQuorum
+    return store
+  }
+
+  var versions: TitleVersions { TitleVersions(store: self) }
 
   // MARK: Reading
 
@@ -51,10 +59,26 @@ struct CatalogStore {
       titles[index].take(publication: details)
     }
     for index in titles.indices where titles[index].isSeries {
-      titles[index].episodes = try await session.read(
-        TitleTable.episodes(of: titles[index].id, limit: Title.maxEpisodes))
+      titles[index].episodes = try await episodes(of: titles[index].id)
     }
     return titles
+  }
+
+  func episodes(of id: String) async throws -> [Title.Episode] {
+    try await session.read(TitleTable.episodes(of: id, limit: Title.maxEpisodes))
+  }
+
+  /// For each ID, without episodes.
+  func rows(_ ids: [String]) async throws -> [StoredTitle] {
+    let titles = try await read(each: ids, TitleTable.datedTitle)
+    let publications = try await read(each: ids, Self.datedPublication)
+    return ids.indices.map { index in
+      var row = StoredTitle(absent: ids[index])
+      if let dated = titles[index] { row = StoredTitle(title: dated.title, exists: true) }
+      row.title.take(publication: publications[index].details)
+      row.writtenAtMicroseconds = max(titles[index]?.writtenAtMicroseconds ?? 0, publications[index].microseconds)
+      return row
+    }
   }
 
   /// - Returns: those of the titles that are encoded, and so can be played.
@@ -82,7 +106,7 @@ struct CatalogStore {
     try await read(each: ids, LicenceTable.rights)
   }
 
-  private func read<Value>(each ids: [String], _ read: (String) -> TableRead<Value>) async throws -> [Value] {
+  func read<Value>(each ids: [String], _ read: (String) -> TableRead<Value>) async throws -> [Value] {
     var found: [Value] = []
     for start in stride(from: 0, to: ids.count, by: Self.batchTitles) {
       found += try await session.read(ids[start...].prefix(Self.batchTitles).map(read))
@@ -93,6 +117,14 @@ struct CatalogStore {
   private static func publication(of id: String) -> TableRead<String?> {
     TableRead("SELECT details FROM marquee.publications WHERE video_id = ?", [.text(id)]) { rows throws(QueryFailure) in
       try rows.first?.optional("details")
+    }
+  }
+
+  private static func datedPublication(of id: String) -> TableRead<(details: String?, microseconds: Int64)> {
+    TableRead(
+      "SELECT details, WRITETIME(details) AS written_at FROM marquee.publications WHERE video_id = ?", [.text(id)]
+    ) { rows throws(QueryFailure) in
+      (try rows.first?.optional("details"), try rows.first?.optional("written_at") ?? 0)
     }
   }
 
@@ -107,108 +139,44 @@ struct CatalogStore {
 
   // MARK: Writing
 
-  /// - Throws: a problem where it would not work as it is meant, or series would hold one another or share an episode.
-  func check(_ title: Title) async throws {
-    try title.checkNames()
-    // An older node would drop them when it saves the title. Directors pass, so that files with them still import.
-    if title.trailerID != nil || title.hasLicensor {
-      try FeatureGate.trailersAndLicensors.require(for: "A trailer or a licensor", at: featureLevel())
-    }
-    if title.isAnnounced {
-      try FeatureGate.announcementsAndDeletions.require(for: "An announcement", at: featureLevel())
-    }
-    let ids = title.episodes.map(\.id)
-    for (id, marked) in zip(ids, try await markedSeries(of: ids)) {
-      guard let other = marked ?? shelf.series(of: id), other != title.id,
-        try await self.title(other)?.episode(id) != nil
-      else { continue }
-      throw Problem.badRequest(
-        "\(id) is an episode of \(other). Remove it from that series first.", pointer: "/episodes")
-    }
-    for (id, isSeries) in zip(ids, try await read(each: ids, TitleTable.isSeries)) where isSeries {
-      throw Problem.badRequest(
-        "\(id) is a series and cannot be an episode. List its episodes instead.", pointer: "/episodes")
-    }
-  }
-
-  /// Writes titles, and then that they have changed; all of it may be done again.
-  /// - Parameters:
-  ///   - members: which have changed, where that is known.
-  ///   - keepsEpisodes: leaves a series' stored list as it is.
-  func put(
-    _ titles: [Title], _ kind: TitleChange.Kind, members: [String] = [], keepsEpisodes: Bool = false, by editor: String
-  ) async throws {
-    let timestamp = session.nextTimestamp()
-    try await telling(of: titles, kind, members: members, by: editor, at: timestamp) {
-      let series = keepsEpisodes ? [] : titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
-      for one in series { try await markMovingEpisodes(of: one, at: timestamp - 1) }
-      try await write(titles.map(Self.details), at: timestamp)
-      try await write(series.flatMap { one in one.episodes.map { TitleTable.insert($0, of: one.id) } }, at: timestamp)
-      try await write(titles.map(TitleTable.insert), at: timestamp)
-      try await write(series.map { TitleTable.deleteEpisodes(of: $0.id) }, at: timestamp - 1)
-      for one in series { for episode in one.episodes { shelf.link(episode.id, to: one.id) } }
-      return titles
-    }
-  }
-
-  /// Writes only these episodes, so that it undoes no other editor's change to the series.
-  func put(_ episodes: [Title.Episode], into old: Title, by editor: String) async throws {
-    let known = Set(old.episodes)
-    let changed = episodes.filter { !known.contains($0) }
-    guard !changed.isEmpty else { return }
-    let ids = Set(changed.map(\.id))
-    let timestamp = session.nextTimestamp()
-    try await telling(of: [old], .edited, members: ["episodes"], by: editor, at: timestamp) {
-      let replaced = old.episodes.filter { ids.contains($0.id) }
-      // The new rows come first, so that no reader misses an episode that keeps its numbers.
-      try await write(changed.map { TitleTable.insert($0, of: old.id) }, at: timestamp)
-      try await write(replaced.map { TitleTable.delete($0, of: old.id) }, at: timestamp - 1)
-      for id in ids.sorted() { shelf.link(id, to: old.id) }
-      return try await titles([old.id])
-    }
-  }
-
-  /// Runs `write`, and records the versions and the changes of the titles that it returns.
-  private func telling(
-    of titles: [Title], _ kind: TitleChange.Kind, members: [String], by editor: String, at timestamp: Int64,
-    write: () async throws -> [Title]
-  ) async throws {
+  /// Writes an edit's rows, and then that they have changed. All of it may be done again.
+  func apply(_ edit: TitleWrites, at timestamp: Int64) async throws {
     var isTold = false
-    defer { if !isTold { for title in titles { changes.owe(title.id) } } }
-    let records = try await write().flatMap { title in
-      let text = title.shown(in: title.seriesID).json.text
-      let version = SimpleStatement(
-        "INSERT INTO marquee.title_versions (video_id, version, at, editor, title) VALUES (?, ?, ?, ?, ?)",
-        [.text(title.id), .text(Title.version(text)), .timestamp(timestamp / 1000), .text(editor), .text(text)])
-      let stored = title.isSeries ? nil : title.storedJSON.text
-      return [version, changes.statement(title.id, kind, members: members, text: stored)]
-    }
-    try await self.write(records, at: timestamp)
-    isTold = !RequestContext.hasLackedQuorum
-  }
-
-  /// Marks the episodes that are about to join or leave a series. They keep their settings, but cannot pass for films.
-  private func markMovingEpisodes(of series: Title, at timestamp: Int64) async throws {
-    let old = try await title(series.id)?.episodes ?? []
-    let moving = Set(old.map(\.id)).symmetricDifference(series.episodes.map(\.id)).subtracting([""])
-    let unmarked = try await entries(of: (old + series.episodes).filter { moving.contains($0.id) })
-      .filter { $0.seriesID != series.id }
-    try await write(unmarked.map { Self.details($0.stored(asEpisodeOf: series.id)) }, at: timestamp)
+    defer { if !isTold { for one in edit.titles { changes.owe(one.title.id) } } }
+    let purged = edit.titles.filter(\.isPurged).map(\.title.id)
+    let hasChunks = featureLevel().allows(.orderedEdits)
+    let changed = edit.titles.filter { !$0.columns.isEmpty }
+    func insert(_ one: TitleWrite) -> SimpleStatement { TitleTable.insert(one.title, columns: one.columns) }
+    // Viewers read meanwhile. They must see no title without its state, and no episode without its own entry.
+    try await write(edit.titles.filter(\.writesPublication).map { Self.details($0.title) }, at: timestamp)
+    try await write(changed.filter { !$0.title.isSeries }.map(insert), at: timestamp)
     try await write(
-      unmarked.filter { shelf[$0.id]?.card != nil }.map { changes.statement($0.id, .touched) }, at: timestamp)
+      edit.titles.filter(\.becomesSeries).map { TitleTable.deleteEpisodes(of: $0.title.id) }, at: timestamp - 1)
+    try await write(
+      edit.titles.flatMap { one in one.title.episodes.map { TitleTable.insert($0, of: one.title.id) } }, at: timestamp)
+    try await write(changed.filter(\.title.isSeries).map(insert), at: timestamp)
+    var deletions = edit.titles.flatMap { one in one.removedEpisodes.map { TitleTable.delete($0, of: one.title.id) } }
+    for id in purged {
+      deletions += [TitleTable.delete(id), TitleTable.deleteEpisodes(of: id)]
+      deletions += TitleVersions.deleteAll(of: id, hasChunks: hasChunks)
+    }
+    try await write(deletions, at: timestamp)
+    for one in changed { shelf.expect(one.title.id) }
+    for one in edit.titles { for episode in one.title.episodes { shelf.link(episode.id, to: one.title.id) } }
+    try await write(edit.titles.flatMap { records(of: $0, by: edit.editor, at: timestamp) }, at: timestamp)
+    isTold = true
   }
 
-  /// Deletes a title's rows. Its ID stays a draft, so that an encode that is published late does not play.
-  func remove(_ id: String) async throws {
-    var draft = Title(id: id, title: "")
-    draft.state = .draft
-    let versions = SimpleStatement("DELETE FROM marquee.title_versions WHERE video_id = ?", [.text(id)])
-    defer { changes.owe(id) }
-    _ = try await session.execute([TitleTable.deleteEpisodes(of: id), versions])
-    _ = try await session.execute([TitleTable.delete(id), Self.details(draft)])
+  /// Its version, and its entry in the list of changes.
+  private func records(of one: TitleWrite, by editor: String, at timestamp: Int64) -> [SimpleStatement] {
+    guard let kind = one.kind else { return [] }
+    let id = one.title.id
+    let text = one.title.isSeries || kind == .touched ? nil : one.text
+    let version = one.version.map { TitleVersions.insert($0, of: id, by: editor, atMilliseconds: timestamp / 1000) }
+    return [version, changes.statement(id, kind, members: one.members, text: text)].compactMap(\.self)
   }
 
-  private func write(_ statements: [SimpleStatement], at timestamp: Int64) async throws {
+  func write(_ statements: [SimpleStatement], at timestamp: Int64) async throws {
     for start in stride(from: 0, to: statements.count, by: 2 * Self.batchTitles) {
       let some = Array(statements[start...].prefix(2 * Self.batchTitles))
       _ = try await session.execute(some, timestampMicroseconds: timestamp)
@@ -220,28 +188,6 @@ struct CatalogStore {
       "INSERT INTO marquee.publications (video_id, details) VALUES (?, ?)",
       [.text(title.id), .text(title.publicationText)])
   }
-
-  // MARK: Versions
-
-  /// What a title has been, the newest first.
-  func versions(of id: String) async throws -> [TitleVersion] {
-    let rows = try await session.execute(
-      "SELECT version, at, editor FROM marquee.title_versions WHERE video_id = ? LIMIT \(Self.maxVersions)", [.text(id)]
-    )
-    let versions = try rows.map { row in
-      TitleVersion(
-        version: try row.required("version"), atMilliseconds: try row.required("at"), editor: try row.required("editor")
-      )
-    }
-    return versions.sorted { $0.atMilliseconds > $1.atMilliseconds }
-  }
-
-  /// As `Title.json` was.
-  func title(_ id: String, version: String) async throws -> JSON? {
-    let rows = try await session.execute(
-      "SELECT title FROM marquee.title_versions WHERE video_id = ? AND version = ?", [.text(id), .text(version)])
-    return try rows.first.map { try JSON(parsing: $0.required("title") as String) }
-  }
 }
 
 extension CatalogStore {
@@ -250,12 +196,5 @@ extension CatalogStore {
     "What editors know of a title besides the core, as JSON: its state and start, translations and markers.",
     """
     (video_id TEXT PRIMARY KEY, details TEXT)
-    """)
-  static let versions = ServiceTable(
-    "marquee.title_versions",
-    "A title's earlier versions as JSON, by their digest, for 400 days.",
-    """
-    (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT, PRIMARY KEY ((video_id), version)) WITH
-    default_time_to_live = 34560000
     """)
 }

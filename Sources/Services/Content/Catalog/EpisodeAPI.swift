@@ -1,5 +1,6 @@
 // The JSON with which editors list, add and release episodes.
 
+import Base
 import Titles
 import Web
 
@@ -57,9 +58,27 @@ public struct EpisodeRelease: APIListItem {
 struct EpisodeChanges: APIObject {
   static var blank: Self { Self() }
 
-  var releases: [EpisodeRelease] = []
+  /// Each is read as an `EpisodeRelease`, once its series has supplied the fields that it lacks.
+  var episodes: [JSON] = []
+  var skipsWithdrawn = false
 
   mutating func list(_ field: inout APIFields) {
-    field("episodes", &releases) { try $0.items(max: Title.maxEpisodes).map { try EpisodeRelease(request: $0) } }
+    field(
+      "episodes", &episodes, "A listed episode needs only its episode_id, and keeps the fields that are left out.",
+      kind: .array(of: Self.episodeKind)
+    ) { try $0.items(max: Title.maxEpisodes).map(\.json) }
+    field(
+      "skip_withdrawn", &skipsWithdrawn, "Leaves withdrawn and deleted episodes as they are.", presence: .defaulted)
+  }
+
+  private static var episodeKind: RouteField.Kind {
+    guard case .object(var fields) = EpisodeRelease.apiKind(isRequest: true) else { return .object([]) }
+    for index in fields.indices { fields[index].isRequired = fields[index].name == "episode_id" }
+    return .object(fields)
+  }
+
+  func releases(in series: Title) throws -> [EpisodeRelease] {
+    let completed = RequestValue(.object(["episodes": .array(series.completing(episodes))]))
+    return try completed["episodes"].items(max: Title.maxEpisodes).map { try EpisodeRelease(request: $0) }
   }
 }

@@ -10,6 +10,7 @@ struct EpisodeRoutes {
   private static let path = "/api/v1/catalog/{video_id}/episodes"
 
   let store: CatalogStore
+  let edits: CatalogEdits
   let clock: any Clock
 
   var routes: [Route] {
@@ -19,24 +20,30 @@ struct EpisodeRoutes {
         .get, Self.path, access: .content, operation: "listEpisodes",
         summary: "Lists a series' episodes, each with its own state and date.",
         answers: [(200, "The episodes, in order.")] + refusals, result: .response(APIList<EpisodeRelease>.self)
-      ) { WebResponse(APIList(try await releases(of: series($0)))) },
+      ) { request in
+        let id = try request.parameter("video_id").identifier()
+        return WebResponse(
+          APIList(try await edits.journal.read { try await releases(of: Self.series(store.title(id))) }))
+      },
       Route(
         .put, Self.path, access: .content, maxBodyBytes: 1 << 20, operation: "putEpisodes",
         summary: "Adds or changes episodes with their states and dates. The others stay as they are. Safe to retry.",
         body: .request(EpisodeChanges.self),
         answers: [
           (204, "The episodes were saved."), (400, "The request is malformed."),
-          (409, "The series or an episode was deleted, or an upgrade is unfinished."),
+          (409, "The series or an episode was deleted, the catalogue is full, or an upgrade is unfinished."),
+          (413, "The series would be larger than 1 MiB."),
         ] + refusals
       ) { request in
-        try await put(EpisodeChanges(request: request.json).releases, request)
+        let changes = try EpisodeChanges(request: request.json)
+        try await edits.perform(for: request) { try await Self.put(changes, request, in: $0) }
         return WebResponse(204)
       },
     ]
   }
 
-  private func series(_ request: WebRequest) async throws -> Title {
-    guard let series = try await store.title(request.parameter("video_id").identifier()), series.isSeries else {
+  private static func series(_ title: Title?) throws -> Title {
+    guard let series = title, series.isSeries else {
       throw Problem(404, "no-title", "No such series", "Use the ID of a title whose type is series.")
     }
     return series
@@ -53,38 +60,37 @@ struct EpisodeRoutes {
     }
   }
 
-  /// The states are written before the list, so that no episode is shown without its own.
-  private func put(_ releases: [EpisodeRelease], _ request: WebRequest) async throws {
-    let old = try await series(request)
-    let stored = try await store.entries(of: releases.map(\.episode))
-    guard (stored + [old]).allSatisfy({ $0.deletedAtMilliseconds == nil }) else { throw Shelf.deleted }
-    var series = old
-    let named = Set(releases.map(\.episode.id))
-    series.episodes = old.episodes.filter { !named.contains($0.id) } + releases.map(\.episode)
-    guard series.episodes.count <= Title.maxEpisodes else {
-      throw request.json["episodes"].refused("A series can have at most \(Title.maxEpisodes) episodes.")
+  private static func put(
+    _ changes: EpisodeChanges, _ request: WebRequest, in transaction: CatalogTransaction
+  ) async throws {
+    let old = try series(await transaction.title(request.parameter("video_id").identifier()))
+    let releases = try changes.releases(in: old)
+    var pairs = Array(zip(releases, try await transaction.entries(of: releases.map(\.episode))))
+    if changes.skipsWithdrawn {
+      pairs.removeAll { $1.deletedAtMilliseconds != nil || $1.asEpisode.state == .withdrawn }
     }
+    guard (pairs.map(\.1) + [old]).allSatisfy({ $0.deletedAtMilliseconds == nil }) else { throw Shelf.deleted }
+    var series = old
+    let named = Set(pairs.map(\.1.id))
+    series.episodes = old.episodes.filter { !named.contains($0.id) } + pairs.map(\.0.episode)
     try series.validate(request.json)
-    try await store.check(series)
+    try series.checkNames()
 
     let listed = Set(old.episodes.map(\.id))
-    let marks = try await store.markedSeries(of: stored.map(\.id))
     var entries: [Title] = []
-    for (release, (stored, mark)) in zip(releases, zip(stored, marks)) {
-      let isNew = !listed.contains(stored.id) && mark == nil
+    for (release, stored) in pairs {
+      let isNew = try await transaction.publication(of: stored.id).seriesID == nil && !listed.contains(stored.id)
       var own = stored.asEpisode
       if let state = release.state ?? (isNew ? .draft : nil) {
         own.state = state
         own.liveFromMilliseconds = release.liveFromMilliseconds
         own.isAnnounced = release.isAnnounced
       }
-      try await store.check(own)
-      let next = TitleEdit(title: own).result(
-        replacing: stored, isNew: isNew, seriesID: old.id, now: clock.wallMilliseconds)
-      if next != stored { entries.append(next) }
+      entries.append(
+        TitleEdit(title: own).result(
+          replacing: stored, isNew: isNew, seriesID: old.id, now: transaction.nowMilliseconds))
     }
-    let editor = request.bearer?.subject ?? ""
-    try await store.put(entries, .edited, members: ["state", "live_from_ms"], by: editor)
-    try await store.put(releases.map(\.episode), into: old, by: editor)
+    try await transaction.save(series, .edited, members: ["episodes"])
+    for entry in entries { try await transaction.save(entry, .edited, members: ["state", "live_from_ms"]) }
   }
 }

@@ -14,7 +14,7 @@ extension Title: APIObject {
   fileprivate static let maxSynopsisBytes = 16_384
   /// The year 9999's end.
   static let maxMilliseconds: Int64 = 253_402_300_799_999
-  private static let fieldNames = fields.map(\.name)
+  static let fieldNames = fields.map(\.name)
 
   /// - Parameter id: nil: the value's `video_id`.
   init(_ json: RequestValue, id: String? = nil) throws(Problem) {
@@ -107,6 +107,12 @@ extension Title: APIObject {
     takeHistory(from: json)
   }
 
+  /// Reads a `storedJSON` without the limits of a request, which a title from plain CQL may exceed.
+  init(unchecked json: JSON) {
+    self.init(response: json)
+    takeHistory(from: json)
+  }
+
   public mutating func validate(_ json: RequestValue) throws(Problem) {
     episodes.sort { ($0.season, $0.number) < ($1.season, $1.number) }
     if Set(episodes.map(\.id)).count < episodes.count {
@@ -126,13 +132,8 @@ extension Title: APIObject {
     }
   }
 
-  /// A line of an import. Unknown fields are refused.
-  public init(importing json: JSON) throws(Problem) {
-    try self.init(RequestValue(json).object(of: Self.fieldNames))
-  }
-
   /// What is asked of new titles besides. Those in the store are read without it.
-  public func checkNames() throws(Problem) {
+  func checkNames() throws(Problem) {
     // Swift takes two spellings of é for one text, the store does not; and paths have words of their own.
     for id in [id] + episodes.map(\.id)
     where !id.allSatisfy({ $0.isASCII && $0 != "/" && $0 != "\\" }) || [".", "..", "changes", "import"].contains(id) {
@@ -221,7 +222,7 @@ extension Title {
 
   /// Names a title's content, which is also its ETag: written again as it is, it is no new version.
   /// - Parameter text: its `json`.
-  static func version(_ text: String) -> String { WebResponse.digest(Array(text.utf8)) }
+  public static func version(_ text: String) -> String { WebResponse.digest(Array(text.utf8)) }
 
   /// Takes what `publicationText` says. A title without one was written by plain CQL: it is live. One that cannot be
   /// read is a draft.

@@ -31,12 +31,14 @@ public final class TitleDeletions: Service {
   private static let marginMilliseconds: Int64 = 3_600_000
 
   private let lookup: TitleLookup
+  private let edits: CatalogEdits
   private let world: World
   private let removeMedia: (_ videoID: String) async throws -> Void
 
   /// - Parameter removeMedia: deletes other services' rows about an ID. It may be called again.
   public init(_ catalog: CatalogService, removeMedia: @escaping (String) async throws -> Void) {
     lookup = catalog.lookup
+    edits = catalog.edits
     world = catalog.world
     self.removeMedia = removeMedia
   }
@@ -53,7 +55,7 @@ public final class TitleDeletions: Service {
       Route(
         .get, Self.path, access: .content, operation: "titleDeletion", summary: "Says whether a title is deleted.",
         answers: [(200, "The deletion, if any.")] + refusals, result: .response(TitleDeletion.self)
-      ) { WebResponse(Self.deletion(of: try await self.entry($0).stored)) },
+      ) { WebResponse(Self.deletion(of: try await self.entry($0, in: self.lookup.entry).stored)) },
       Route(
         .put, Self.path, access: .content, operation: "deleteTitle",
         summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
@@ -65,7 +67,7 @@ public final class TitleDeletions: Service {
         summary: "Undoes a deletion. The title has the state that it had before.",
         answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")] + refusals
       ) { request in
-        try await self.undo(request)
+        try await self.edits.perform(for: request) { try await self.undo(request, in: $0) }
         return WebResponse(204)
       },
     ]
@@ -92,24 +94,30 @@ public final class TitleDeletions: Service {
   }
 
   /// An encode without a catalogue entry gets one.
-  private func entry(_ request: WebRequest) async throws -> CatalogEntry {
+  private func entry(
+    _ request: WebRequest, in find: (String) async throws -> CatalogEntry?
+  ) async throws -> CatalogEntry {
     let id = try request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes)
-    if let entry = try await lookup.entry(id) { return entry }
+    if let entry = try await find(id) { return entry }
     guard try await !store.encoded([id]).isEmpty else { throw Shelf.noTitle }
     return CatalogEntry(stored: Title(id: id, title: id))
   }
 
   private func delete(_ request: WebRequest) async throws -> TitleDeletion {
     try FeatureGate.announcementsAndDeletions.require(for: "A deletion", at: store.featureLevel())
-    let entry = try await entry(request)
-    var title = entry.series.map { entry.stored.stored(asEpisodeOf: $0.id) } ?? entry.stored
-    title.deletedAtMilliseconds = title.deletedAtMilliseconds ?? world.clock.wallMilliseconds
-    try await save(title, .withdrawn, request)
-    return Self.deletion(of: title)
+    var deletion = TitleDeletion()
+    try await edits.perform(for: request) { transaction in
+      let entry = try await entry(request, in: transaction.entry)
+      var title = entry.series.map { entry.stored.stored(asEpisodeOf: $0.id) } ?? entry.stored
+      title.deletedAtMilliseconds = title.deletedAtMilliseconds ?? transaction.nowMilliseconds
+      try await transaction.save(title, .withdrawn)
+      deletion = Self.deletion(of: title)
+    }
+    return deletion
   }
 
-  private func undo(_ request: WebRequest) async throws {
-    let entry = try await entry(request)
+  private func undo(_ request: WebRequest, in transaction: CatalogTransaction) async throws {
+    let entry = try await entry(request, in: transaction.entry)
     if let series = entry.series, series.deletedAtMilliseconds != nil {
       throw Problem(409, "title-deleted", "Its series was deleted", "Undo the deletion of \(series.id) first.")
     }
@@ -120,14 +128,7 @@ public final class TitleDeletions: Service {
         409, "title-deleted", "The deletion can no longer be undone", "Its ID is free again within 2 hours.")
     }
     title.deletedAtMilliseconds = nil
-    try await save(title, .edited, request)
-  }
-
-  /// The purge reads a quorum, so it sees every undo that was acknowledged.
-  private func save(_ title: Title, _ kind: TitleChange.Kind, _ request: WebRequest) async throws {
-    try RequestContext.requireQuorum()
-    try await store.put([title], kind, keepsEpisodes: true, by: request.bearer?.subject ?? "")
-    try RequestContext.requireQuorum()
+    try await transaction.save(title, .edited)
   }
 
   // MARK: Purging
@@ -141,20 +142,25 @@ public final class TitleDeletions: Service {
     await round.each(store.shelf.slots.filter { $0.card.map { isDue($0.title) } == true }.map(\.id), purge)
   }
 
-  /// The row that says "deleted" goes last, so an interrupted purge is repeated.
+  /// The rows go last, so an interrupted purge is repeated.
   func purge(_ id: String) async throws {
-    guard let entry = try await lookup.entry(id), isDue(entry.stored) else { return }
-    for episode in try await store.entries(of: entry.stored.episodes) where !episode.id.isEmpty {
+    var due: CatalogEntry?
+    // As a transaction, so that it sees every undo that was acknowledged.
+    try await edits.perform(by: CatalogService.principal) { due = try await $0.entry(id) }
+    guard let due, isDue(due.stored) else { return }
+    for episode in try await store.entries(of: due.stored.episodes) where !episode.id.isEmpty {
       try await archiveAndRemoveMedia(of: episode, seriesID: id)
-      try await store.remove(episode.id)
     }
-    try await archiveAndRemoveMedia(of: entry.stored, seriesID: entry.series?.id)
-    if var series = entry.series {
-      series.episodes.removeAll { $0.id == id }
-      series.markers.removeAll { $0.episodeID == id }
-      try await store.put([series], .edited, members: ["episodes"], by: CatalogService.principal)
+    try await archiveAndRemoveMedia(of: due.stored, seriesID: due.series?.id)
+    try await edits.perform(by: CatalogService.principal) { transaction in
+      guard let entry = try await transaction.entry(id), isDue(entry.stored) else { return }
+      if var series = entry.series {
+        series.episodes.removeAll { $0.id == id }
+        series.markers.removeAll { $0.episodeID == id }
+        try await transaction.save(series, .edited, members: ["episodes"])
+      }
+      for purged in entry.stored.episodes.map(\.id) + [id] where !purged.isEmpty { transaction.purge(purged) }
     }
-    try await store.remove(id)
   }
 
   private func archiveAndRemoveMedia(of title: Title, seriesID: String?) async throws {

@@ -6,6 +6,8 @@ struct TitleEdit {
   var title: Title
   /// An edit that names no state publishes nothing.
   var hasState = true
+  /// Whether `title` began as the stored one, so that a date that it lacks was cleared.
+  var isMerged = false
 
   /// - Parameters:
   ///   - stored: its publication is all that is needed.
@@ -15,8 +17,8 @@ struct TitleEdit {
     let old = seriesID == nil ? stored : stored.asEpisode
     var next = title
     next.episodeState = hasState ? nil : old.episodeState
-    if !hasState {
-      next.state = old.state
+    if !hasState { next.state = old.state }
+    if !hasState, !isMerged {
       next.liveFromMilliseconds = next.liveFromMilliseconds ?? old.liveFromMilliseconds
       next.isAnnounced = next.isAnnounced || old.isAnnounced
     }

@@ -43,97 +43,91 @@ public struct ImportReport: APIObject, Sendable {
 
 /// One import. Loop-bound.
 struct TitleImport {
+  private struct Line {
+    let number: Int
+    let request: Result<TitleRequest, Problem>
+  }
 
-  private static let maxLineBytes = 1 << 20
-  /// Titles that are written side by side.
-  private static let batchTitles = 64
+  /// Lines that are applied as one edit.
+  private static let batchTitles = 256
   /// Lines that wait to be written; the one that passes it still comes in.
   private static let batchBytes = 1 << 20
+  /// An edit takes no more lines once its series have this many episodes, so that other edits do not wait long.
+  private static let batchEpisodes = 2000
 
-  let store: CatalogStore
+  let edits: CatalogEdits
   let editor: String
-  let nowMilliseconds: Int64
+  /// Whether a title loses the fields that its line lacks.
+  let replaces: Bool
 
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
   func run(_ body: RequestBody) async throws -> ImportReport {
     var report = ImportReport()
-    var titles: [TitleEdit] = []
+    var lines: [Line] = []
     var rest: [UInt8] = []
     var number = 0
     var waitingBytes = 0
-    func take(_ line: ArraySlice<UInt8>) async throws {
+    func take(_ line: ArraySlice<UInt8>) {
       number += 1
       guard !line.allSatisfy({ $0 <= 0x20 }) else { return }
-      do {
-        var edit = try Self.title(line)
-        let title = edit.title
-        if store.shelf.isDeleted(title.id) { throw Shelf.deleted }
-        // Its episodes are held against the lines before it, too.
-        if title.isSeries { try await write(&titles, &report) }
-        try await store.check(title)
-        if title.isSeries { edit.title.episodes += try await deletedEpisodes(missingFrom: title) }
-        titles.append(edit)
-      } catch let problem as Problem { report.refuse(number, problem) }
+      lines.append(Line(number: number, request: Result { () throws(Problem) in try request(line) }))
+      waitingBytes += line.count
     }
     while let piece = try await body.next() {
+      var start = 0
+      var searched = rest.count
       rest += piece
-      var start = rest.startIndex
-      while let end = rest[start...].firstIndex(of: UInt8(ascii: "\n")) {
-        try await take(rest[start..<end])
-        waitingBytes += end - start
+      while let end = rest[searched...].firstIndex(of: UInt8(ascii: "\n")) {
+        take(rest[start..<end])
         start = end + 1
-        guard titles.count >= Self.batchTitles || waitingBytes >= Self.batchBytes else { continue }
-        try await write(&titles, &report)
+        searched = start
+        guard lines.count >= Self.batchTitles || waitingBytes >= Self.batchBytes else { continue }
+        try await write(lines[...], &report)
+        lines = []
         waitingBytes = 0
       }
       rest.removeFirst(start)
-      guard rest.count <= Self.maxLineBytes else {
-        throw Problem.badRequest("Line \(number + 1) is longer than \(Self.maxLineBytes) bytes.")
-      }
+      guard rest.count > TitleLimits.maxTextBytes else { continue }
+      try await write(lines[...], &report)
+      throw Problem.badRequest("Line \(number + 1) is longer than \(TitleLimits.maxTextBytes) bytes.")
     }
-    try await take(rest[...])
-    try await write(&titles, &report)
+    take(rest[...])
+    try await write(lines[...], &report)
     return report
   }
 
-  private func write(_ titles: inout [TitleEdit], _ report: inout ImportReport) async throws {
-    guard !titles.isEmpty else { return }
-    // Where two lines are about one title the last counts.
-    let last = Dictionary(titles.map { ($0.title.id, $0) }) { $1 }.values.sorted { $0.title.id < $1.title.id }
-    let stored = try await store.completing(last.map { Title(id: $0.title.id, title: "") })
-    try await store.put(zip(last, stored).map(merged), .imported, by: editor)
-    report.importedCount += titles.count
-    titles = []
+  private func write(_ lines: ArraySlice<Line>, _ report: inout ImportReport) async throws {
+    var waiting = lines
+    while !waiting.isEmpty {
+      var outcomes: [Problem?] = []
+      try await edits.perform(by: editor) { outcomes = try await apply(waiting, to: $0) }
+      for (line, problem) in zip(waiting, outcomes) {
+        if let problem { report.refuse(line.number, problem) } else { report.importedCount += 1 }
+      }
+      waiting = waiting.dropFirst(outcomes.count)
+    }
   }
 
-  /// An export leaves them out, but their deletion can still be undone.
-  private func deletedEpisodes(missingFrom series: Title) async throws -> [Title.Episode] {
-    try await store.title(series.id)?.episodes.filter { episode in
-      store.shelf.isDeleted(episode.id)
-        && !series.episodes.contains { $0.id == episode.id || $0.label == episode.label }
-    } ?? []
+  /// - Returns: for each of the first lines, why it was refused, or nil.
+  private func apply(_ lines: ArraySlice<Line>, to transaction: CatalogTransaction) async throws -> [Problem?] {
+    try await transaction.load(lines.compactMap { try? $0.request.get().id })
+    var outcomes: [Problem?] = []
+    for line in lines where transaction.episodeCount <= Self.batchEpisodes {
+      do {
+        try await TitleEditor(transaction: transaction).apply(line.request.get())
+        outcomes.append(nil)
+      } catch let problem as Problem {
+        outcomes.append(problem)
+      }
+    }
+    return outcomes
   }
 
-  /// A file of metadata must neither publish a title nor take its viewing from its licensor.
-  private func merged(_ line: TitleEdit, _ stored: Title) -> Title {
-    let slot = store.shelf[stored.id]
-    let isNew = slot?.card == nil && store.shelf.isWhole && stored.publishedAtMilliseconds == nil
-    var title = line.result(
-      replacing: stored, isNew: isNew, seriesID: store.shelf.series(of: stored.id) ?? line.title.seriesID,
-      now: nowMilliseconds)
-    // All that are added on one day share a date, so that the order of a file does not decide New Releases.
-    if isNew { title.publishedAtMilliseconds? -= nowMilliseconds % CivilTime.millisecondsPerDay }
-    title.licensor = title.licensor ?? stored.licensor
-    if title.otherLicensors.isEmpty { title.otherLicensors = stored.otherLicensors }
-    if title.trailerID == nil, title.episode(stored.trailerID) == nil { title.trailerID = stored.trailerID }
-    return title
-  }
-
-  private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> TitleEdit {
+  private func request(_ line: ArraySlice<UInt8>) throws(Problem) -> TitleRequest {
     let json: JSON
     // Editors on Windows begin a file with a byte order mark.
     let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
     do { json = try JSON(parsing: text) } catch { throw .badRequest("The line is not JSON: \(error).") }
-    return TitleEdit(title: try Title(importing: json), hasState: json["state"]?.string != nil)
+    return try TitleRequest(importing: json, replaces: replaces)
   }
 }

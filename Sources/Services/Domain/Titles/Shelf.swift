@@ -26,6 +26,7 @@ public final class Shelf {
     /// The number of the series whose episode it is.
     public fileprivate(set) var series: Int?
     fileprivate var hasEpisodes = false
+    fileprivate var isCounted = false
 
     public var isEpisode: Bool { series != nil }
   }
@@ -37,8 +38,8 @@ public final class Shelf {
   public static let deleted = Problem(
     409, "title-deleted", "The title was deleted",
     "Undo the deletion first, in the desk or with marquee title undelete, or use another ID.")
-  /// Titles and episodes; more are not taken.
-  private static let maxSlots = 1_000_000
+  /// The most titles and episodes that edits, imports and encodes may bring the catalogue to.
+  public static let maxEntries = 1_000_000
 
   public private(set) var slots: [Slot] = []
   /// Whether all that the store has was looked at since the node began.
@@ -56,11 +57,21 @@ public final class Shelf {
   /// Titles by the names of their cast and directors, in lower case.
   private var roles: [String: [Int]] = [:]
   private var nextWindowEdge = Int64.max
+  private var countedSlots = 0
+  /// The titles that this node has added, and not yet read back.
+  private var expected: Set<String> = []
+  public let maxEntries: Int
+  /// Whether an ID was left out, as only plain CQL can cause.
+  public private(set) var hasOverflowed = false
   private let clock: any Clock
   public let country: (_ address: String) -> String?
 
   /// - Parameter country: in which one an address is (ISO 3166); nil where nobody knows.
-  public init(clock: any Clock, country: @escaping (_ address: String) -> String? = { _ in nil }) {
+  public init(
+    clock: any Clock, maxEntries: Int = Shelf.maxEntries,
+    country: @escaping (_ address: String) -> String? = { _ in nil }
+  ) {
+    self.maxEntries = maxEntries
     self.clock = clock
     self.country = { $0 == InternetAddress.unknown ? Viewer.anywhere : country($0) }
   }
@@ -147,11 +158,43 @@ public final class Shelf {
     return card.title.episodes.lazy.map(\.id).filter { self[$0]?.card?.title.hasLicensor == true }
   }
 
+  // MARK: The catalogue's size
+
+  /// Titles, episodes, and encodes without either.
+  public var entryCount: Int { countedSlots + expected.count }
+
+  /// Whether the ID is one of `entryCount`.
+  public func holds(_ id: String) -> Bool { self[id]?.isCounted == true || expected.contains(id) }
+
+  /// Counts a new title before the change list brings it.
+  public func expect(_ id: String) { if !holds(id) { expected.insert(id) } }
+
+  public func hasRoom(for newEntries: Int) -> Bool { entryCount + newEntries <= maxEntries }
+
+  public var full: Problem {
+    Problem(
+      409, "catalog-full", "The catalogue is full",
+      "The limit is \(maxEntries) titles and episodes together. Delete some; they count until they are purged.")
+  }
+
+  private func recount(_ number: Int) {
+    let isCounted = slots[number].card != nil || slots[number].isEncoded || slots[number].isEpisode
+    guard isCounted != slots[number].isCounted else { return }
+    slots[number].isCounted = isCounted
+    countedSlots += isCounted ? 1 : -1
+    expected.remove(slots[number].id)
+  }
+
   // MARK: Filling
 
   private func place(_ id: String, isNeeded: Bool = true) -> Int? {
     if let known = numbers[id] { return known }
-    guard isNeeded, slots.count < Self.maxSlots else { return nil }
+    guard isNeeded else { return nil }
+    // The margin takes what several nodes add at the same moment, and the slots of IDs that are gone.
+    guard slots.count < 2 * maxEntries else {
+      hasOverflowed = true
+      return nil
+    }
     numbers[id] = slots.count
     slots.append(Slot(id: id))
     return slots.count - 1
@@ -161,6 +204,7 @@ public final class Shelf {
   /// - Returns: the ids that have become episodes of it, or are none any more.
   @discardableResult
   public func set(_ title: Title?, as id: String) -> [String] {
+    expected.remove(id)
     guard let number = place(id, isNeeded: title != nil) else { return [] }
     defer { list(number) }
     let old = slots[number].card
@@ -192,6 +236,7 @@ public final class Shelf {
   }
 
   private func list(_ number: Int) {
+    recount(number)
     let isLive = slots[number].card?.title.isLive(atMilliseconds: clock.wallMilliseconds) ?? false
     let isListed = isLive && slots[number].series == nil
     guard isListed != slots[number].isListed else { return }
@@ -208,6 +253,7 @@ public final class Shelf {
     slots[number].restrictions.rights = rights
     slots[number].isEncoded = isEncoded
     slots[number].durationMilliseconds = durationMilliseconds
+    recount(number)
     termsEpoch += 1
     guard let rights else { return }
     hasTerms = true

@@ -7,6 +7,10 @@ import Web
 public enum TitleTable {
   private static let columns =
     "video_id, title, type, release_year, maturity_rating, genres, cast, synopsis, duration_ms, artwork"
+  private static let datedColumns = ["title", "type", "release_year", "maturity_rating", "synopsis", "duration_ms"]
+  private static let selectDated =
+    "SELECT \(columns)\(datedColumns.map { ", WRITETIME(\($0)) AS \($0)_at" }.joined()) FROM marquee.videos"
+    + " WHERE video_id = ?"
 
   public static let tables = [
     ServiceTable(
@@ -57,15 +61,40 @@ public enum TitleTable {
     }
   }
 
-  /// Without its episodes.
-  public static func insert(_ title: Title) -> SimpleStatement {
-    SimpleStatement(
-      "INSERT INTO marquee.videos (\(columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-      [
-        .text(title.id), .text(title.title), .text(title.type), .int(title.year), .text(title.rating),
-        .texts(set: title.genres), .texts(list: title.cast), .text(title.synopsis), .int(title.durationMilliseconds),
-        .texts(map: title.artwork),
-      ])
+  /// With the newest write time of its columns, apart from the collections, which have none in Cassandra 4.
+  public static func datedTitle(_ id: String) -> TableRead<(title: Title, writtenAtMicroseconds: Int64)?> {
+    TableRead(selectDated, [.text(id)]) { rows throws(QueryFailure) in
+      guard let row = rows.first else { return nil }
+      var latest: Int64 = 0
+      for column in datedColumns { latest = max(latest, try row.optional(column + "_at") ?? 0) }
+      return (try Title(row), latest)
+    }
+  }
+
+  /// The columns to write so that `old` becomes `title`.
+  /// - Parameter old: nil for a new title, which writes no nulls.
+  public static func columns(of title: Title, differingFrom old: Title?) -> [String] {
+    var base = old ?? Title(id: title.id, title: "")
+    if old == nil { base.type = "" }
+    return zip(values(of: title), values(of: base)).filter { $0.value != $1.value }.map(\.0.column)
+  }
+
+  /// Writes only these columns, so that it undoes nothing that an encode or plain CQL writes to the others.
+  public static func insert(_ title: Title, columns: [String]) -> SimpleStatement {
+    let chosen = values(of: title).filter { columns.contains($0.column) }
+    let names = chosen.map { ", " + $0.column }.joined()
+    return SimpleStatement(
+      "INSERT INTO marquee.videos (video_id\(names)) VALUES (?\(String(repeating: ", ?", count: chosen.count)))",
+      [.text(title.id)] + chosen.map(\.value))
+  }
+
+  private static func values(of title: Title) -> [(column: String, value: CQLValue)] {
+    [
+      ("title", .text(title.title)), ("type", .text(title.type)), ("release_year", .int(title.year)),
+      ("maturity_rating", .text(title.rating)), ("genres", .texts(set: title.genres)),
+      ("cast", .texts(list: title.cast)), ("synopsis", .text(title.synopsis)),
+      ("duration_ms", .int(title.durationMilliseconds)), ("artwork", .texts(map: title.artwork)),
+    ]
   }
 
   /// Leaves the other columns as they are.

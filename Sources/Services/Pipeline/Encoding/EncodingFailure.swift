@@ -18,6 +18,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case notPublished
   /// The title was deleted, and would take the new encode with it.
   case deleted
+  /// The ID is new, and the catalogue is at its limit.
+  case catalogFull(Problem)
   /// There is no such job.
   case noJob
   /// The job has come to this end.
@@ -53,6 +55,7 @@ extension EncodingFailure: ProblemConvertible {
         "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
     case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
     case .deleted: Shelf.deleted
+    case .catalogFull(let problem): problem
     case .notPublished:
       Problem(404, "no-title", "No such title", "Encode the title before adding a dub to it.", pointer: "/video_id")
     case .noJob: Problem(404, "no-job", "No such job")

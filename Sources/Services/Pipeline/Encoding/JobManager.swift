@@ -33,6 +33,7 @@ final class JobManager {
     recipe: Recipe? = nil, priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
     if context.shelf.isDeleted(videoID) { throw .deleted }
+    if !context.shelf.holds(videoID), !context.shelf.hasRoom(for: 1) { throw .catalogFull(context.shelf.full) }
     let holder = source == nil ? await context.copies.holder(ofUpload: uploadID) : (context.localHostID, sourceBytes)
     guard let (uploadNode, sizeBytes) = holder else { throw .noUpload }
     if source == nil, context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) {

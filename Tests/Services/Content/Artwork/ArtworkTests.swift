@@ -30,7 +30,8 @@ import World
     service = ArtworkService(
       session: AvailableSession(session: session, clock: loop.clock),
       shelf: Shelf(clock: loop.clock),
-      converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work")
+      converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work"),
+      world: loop.world, featureLevel: { .newest }
     ) { id in
       if id == "draft" { throw Problem.notFound() }
       return WebResponse(200, contentType: "image/svg+xml", bytes: Array("drawn".utf8))

@@ -22,11 +22,13 @@ final class CatalogBed {
   let bed: TestBed
   let site: Site
   let service: CatalogService
+  let deletions: TitleDeletions
   var upheavals: UInt64 = 0
 
   /// - Parameter wrap: what the service's statements go through.
   init(
-    featureLevel: FeatureLevel = .newest, nodes: Int = 1, wrap: (any StatementRunner) -> any StatementRunner = { $0 }
+    featureLevel: FeatureLevel = .newest, nodes: Int = 1, maxEntries: Int = Shelf.maxEntries,
+    wrap: (any StatementRunner) -> any StatementRunner = { $0 }
   ) {
     let loop = TestLoop()
     bed = TestBed(keyspace: nil, clock: loop.clock)
@@ -37,9 +39,11 @@ final class CatalogBed {
     let session = Session(runner: wrap(runner), principal: .service("catalog"))
     var written: () -> UInt64 = { 0 }
     service = CatalogService(
-      session: AvailableSession(session: session, clock: loop.clock), shelf: Shelf(clock: loop.clock),
+      session: AvailableSession(session: session, clock: loop.clock),
+      shelf: Shelf(clock: loop.clock, maxEntries: maxEntries),
       world: loop.world, brand: Brand(), featureLevel: { featureLevel }, upheavals: { written() }, nodeCount: { nodes })
-    site = Site(RouteTable(service.routes), loop: loop, store: runner)
+    deletions = TitleDeletions(service) { _ in }
+    site = Site(RouteTable(service.routes + deletions.routes), loop: loop, store: runner)
     set(level: "adult")
     written = { [unowned self] in upheavals }
     bed.engine.watch(Set(CatalogService.watchedTables.map(\.qualifiedName)), except: .service(CatalogService.principal))
@@ -70,6 +74,10 @@ final class CatalogBed {
     try site.ask(.put, "/api/v1/catalog/\(id)", token: site.token(scopes: ["content"]), json: json)
   }
 
+  func patch(_ id: String, _ json: String) throws -> SiteAnswer {
+    try site.ask(.patch, "/api/v1/catalog/\(id)", token: site.token(scopes: ["content"]), json: json)
+  }
+
   func get(_ path: String, _ query: String = "") throws -> SiteAnswer {
     try site.get("/api/v1\(path)?profile_id=\(profile)\(query)", "Authorization: Bearer \(site.token())")
   }
@@ -82,8 +90,8 @@ final class CatalogBed {
     try get("/titles", query).json?["titles"]?.array?.compactMap { $0["video_id"]?.string } ?? []
   }
 
-  func importTitles(_ lines: String) throws -> SiteAnswer {
-    let head = "POST /api/v1/catalog/import HTTP/1.1\r\nHost: a\r\nContent-Length: 1"
+  func importTitles(_ lines: String, query: String = "") throws -> SiteAnswer {
+    let head = "POST /api/v1/catalog/import\(query) HTTP/1.1\r\nHost: a\r\nContent-Length: 1"
     return try site.ask(
       "\(head)\r\nAuthorization: Bearer \(site.token(scopes: ["content"]))", body: RequestBody(Array(lines.utf8)))
   }

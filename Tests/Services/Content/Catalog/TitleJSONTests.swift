@@ -21,7 +21,7 @@ struct TitleJSONTests {
   private var text: String { #"{"video_id":"v","title":"T",\#(details),\#(markers),\#(episodes),\#(publication)}"# }
 
   @Test func fieldsKeepTheirOrder() throws {
-    let title = try Title(importing: JSON(parsing: text))
+    let title = try Title(checking: JSON(parsing: text))
     #expect(title.json.text == text)
     #expect(title.publicationText == "{\(publication),\(markers)}")
     var copy = title
@@ -30,7 +30,7 @@ struct TitleJSONTests {
   }
 
   @Test func changedFieldsKeepTheOrderOfTheChangeFeed() throws {
-    let title = try Title(importing: JSON(parsing: text))
+    let title = try Title(checking: JSON(parsing: text))
     #expect(
       title.changedMembers(since: Title(id: "v", title: "")) == [
         "title", "type", "release_year", "maturity_rating", "genres", "cast", "synopsis", "duration_ms", "artwork",
