@@ -28,7 +28,7 @@ import Testing
     #expect(try bed.put("m", title).status < 300)
     #expect(try bed.importTitles(#"{"video_id":"m","title":"M","state":"live"}"#).status == 200)
     let stored = try #require(try bed.edit("/m").json)
-    #expect(stored["licensor"] == "North" && stored["trailer_id"] == "teaser" && stored["directors"] == nil)
+    #expect(stored["licensor"] == "North" && stored["trailer_id"] == "teaser" && stored["directors"] != nil)
   }
 
   @Test(arguments: [
