@@ -18,11 +18,13 @@ final class CatalogImport {
     OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first that has titles)."),
     .encoding, .dateOrder,
     OptionRule(name: "--make-ids", help: "Gives titles without an ID one from their name and year."),
+    OptionRule(name: "--clear-empty", help: "Makes an empty cell clear its field (default: the field is kept)."),
   ]
   private static let batchBytes = 1 << 20
   private static let maxSamples = 3
 
   private let path: String
+  private let route: String
   private let file: RecordFile
   private let reader: CatalogReader
   /// Nil in a dry run.
@@ -36,12 +38,13 @@ final class CatalogImport {
 
   init(_ arguments: Arguments) throws {
     path = arguments.words[0]
+    route = "/api/v1/catalog/import" + (arguments.has("--replace") ? "?replace=true" : "")
     file = RecordFile(path, encoding: arguments.text("--encoding"), sheet: arguments.text("--sheet"))
     let dateOrder = try arguments.dateOrder()
     do {
       reader = CatalogReader(
         try ColumnMapping(arguments.text("--columns") ?? ""), dateOrder: dateOrder,
-        makesIDs: arguments.has("--make-ids"))
+        makesIDs: arguments.has("--make-ids"), clearsEmpty: arguments.has("--clear-empty"))
     } catch {
       throw UsageFailure(message: "--columns: \(error.message)")
     }
@@ -75,12 +78,12 @@ final class CatalogImport {
     if batch.count >= Self.batchBytes { try sendBatch() }
   }
 
-  /// A batch is sent again if its node dies, which is safe because titles are replaced.
+  /// A batch is sent again if its node dies, which is safe because a line sets the same values again.
   private func sendBatch() throws {
     guard let client, !batch.isEmpty else { return }
-    let report = try RealLoop.run { [batch] world in
+    let report = try RealLoop.run { [batch, route] world in
       let request = FetchRequest(
-        .post, client.url("/api/v1/catalog/import"), headers: client.headers(world, type: "application/x-ndjson"),
+        .post, client.url(route), headers: client.headers(world, type: "application/x-ndjson"),
         body: .bytes(batch), timeout: .seconds(120))
       return ImportReport(response: try await client.sendRetrying(request, "the titles", world: world))
     }

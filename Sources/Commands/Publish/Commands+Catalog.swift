@@ -30,7 +30,9 @@ extension Command {
         ]
       ) { arguments in
         let from = try time("--from", arguments).map(JSON.integer) ?? .null
-        let announcement = arguments.has(announceOption.name) ? [JSON.Member("is_announced", true)] : []
+        let isAnnounced = arguments.has(announceOption.name)
+        // A new date keeps an announcement.
+        let announcement = isAnnounced || from == .null ? [JSON.Member("is_announced", .bool(isAnnounced))] : []
         return try edit(
           arguments, adding: [JSON.Member("state", "live"), JSON.Member("live_from_ms", from)] + announcement)
       },
@@ -47,14 +49,16 @@ extension Command {
             name: "--jellyfin", value: "DIR",
             help: "A library of films and series with NFO files, artwork and subtitles."),
           OptionRule(
-            name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
+            name: "--replace",
+            help: "With FILE, clears the fields that it lacks. With a library, overwrites metadata and artwork, and"
+              + " retries failed encodes."),
           LibraryImport.kindOption, LibraryImport.draftOption,
         ],
         notes:
           "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
-          + " `marquee title show` prints, or common names such as id and year; video_id and title are required. It"
-          + " replaces existing titles. A library import adds what is missing and queues new or changed videos for"
-          + " encoding. Both are safe to run again.",
+          + " `marquee title show` prints, or common names such as id and year; video_id is required, and title for a"
+          + " new title. An existing title keeps the fields that FILE lacks. A library import adds what is missing and"
+          + " queues new or changed videos for encoding. Both are safe to run again.",
         importTitles),
     ] + archiveCommands + episodeCommands + markerCommands
   }
@@ -205,19 +209,18 @@ extension Command {
       guard let number = Int64(text) else { throw CommandFailure("\(option) must be a whole number, not \(text)") }
       changes.append(JSON.Member(name, .integer(number)))
     }
-    // A title that is not there yet is made of what is named.
-    var known: [JSON.Member] = []
+    var isNew = false
     do {
-      known = try title(.get, arguments).members ?? []
-    } catch let failure as CommandFailure where failure.problem == "no-title" && arguments.text("--title") != nil {}
+      if arguments.text("--title") != nil { _ = try title(.get, arguments) }
+    } catch let failure as CommandFailure where failure.problem == "no-title" {
+      isNew = true
+    }
     if let rating = arguments.text("--rating"), !rating.isEmpty,
       let warning = CatalogReader.warning(aboutRating: rating)
     {
       Console.error("warning: \(warning)\n")
     }
-    var names = Set(changes.map(\.key))
-    if changes.contains(where: { $0.key == "live_from_ms" && $0.value == .null }) { names.insert("is_announced") }
-    _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
-    return changed(arguments, outcome: known.isEmpty ? "added" : "changed")
+    _ = try title(.patch, arguments, .object(changes))
+    return changed(arguments, outcome: isNew ? "added" : "changed")
   }
 }

@@ -58,21 +58,20 @@ extension Command {
       throw UsageFailure(message: "\(option) needs the first release date in --from")
     }
     let all = APIList<EpisodeRelease>(response: try title(.get, arguments, at: "/episodes")).items
-    var releases = all.filter {
-      $0.episode.season == season && $0.episode.number >= first
-    }
+    let releases = all.filter { $0.episode.season == season && $0.episode.number >= first }
     guard !releases.isEmpty else {
       throw CommandFailure(
         "season \(season) has no episode to release; see marquee title episodes \(arguments.words[0])")
     }
     let step = arguments.has("--weekly") ? 7 * CivilTime.millisecondsPerDay : 0
-    for index in releases.indices {
-      releases[index].state = .live
-      releases[index].liveFromMilliseconds = start.map { $0 &+ Int64(index) * step }
-      releases[index].isAnnounced = arguments.has(announceOption.name)
+    let episodes = releases.enumerated().map { index, release in
+      JSON.present([
+        "episode_id": .string(release.episode.id), "state": "live",
+        "live_from_ms": start.map { JSON.integer($0 &+ Int64(index) * step) },
+        "is_announced": .bool(arguments.has(announceOption.name)),
+      ])
     }
-    releases.removeAll { [.withdrawn, .deleted].contains($0.status) }
-    _ = try title(.put, arguments, .object(["episodes": .array(releases.map(\.requestJSON))]), at: "/episodes")
+    _ = try title(.put, arguments, .object(["episodes": .array(episodes), "skip_withdrawn": true]), at: "/episodes")
     if Title(response: try title(.get, arguments)).state != .live {
       Console.error("warning: the series itself is not published; use marquee title publish\n")
     }

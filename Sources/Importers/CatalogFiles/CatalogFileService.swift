@@ -84,7 +84,7 @@ private struct ConvertedFile: APIObject {
   mutating func listAfterTitles(_ field: inout APIFields) {
     report.list(&field)
     field("fields", &fieldNames)
-    field("existing", &existing, "The IDs of the titles that an import would replace.")
+    field("existing", &existing, "The IDs of the titles that an import would change.")
   }
 }
 
@@ -103,6 +103,7 @@ private struct FileConversion: Sendable {
     RouteField("encoding", .string, isRequired: false, "Such as WINDOWS-1252. Default: detected."),
     RouteField("date_order", .oneOf(["dmy", "mdy"]), isRequired: false, "How dates such as 03/04/2027 are written."),
     RouteField("make_ids", .boolean, isRequired: false, "Gives titles without an ID one from their name and year."),
+    RouteField("clear_empty", .boolean, isRequired: false, "Makes an empty cell clear its field."),
   ]
 
   private static let maxTitlesBytes = 64 << 20
@@ -112,6 +113,7 @@ private struct FileConversion: Sendable {
   private let encoding: String?
   private let dateOrder: String
   private let makesIDs: Bool
+  private let clearsEmpty: Bool
 
   init(_ query: RequestValue) throws(Problem) {
     columns = try query.optional("columns")?.text(maxBytes: 4096) ?? ""
@@ -119,6 +121,7 @@ private struct FileConversion: Sendable {
     encoding = try query.optional("encoding")?.text(maxBytes: 40)
     dateOrder = try query.optional("date_order")?.oneOf(["dmy", "mdy"]) ?? ""
     makesIDs = try query.optional("make_ids")?.boolean() ?? false
+    clearsEmpty = try query.optional("clear_empty")?.boolean() ?? false
   }
 
   /// It blocks while it reads.
@@ -127,7 +130,8 @@ private struct FileConversion: Sendable {
     writer.append(#"{"titles":["# as StaticString)
     do {
       let reader = CatalogReader(
-        try ColumnMapping(columns), dateOrder: TypedDate.Order(rawValue: dateOrder), makesIDs: makesIDs)
+        try ColumnMapping(columns), dateOrder: TypedDate.Order(rawValue: dateOrder), makesIDs: makesIDs,
+        clearsEmpty: clearsEmpty)
       let format = try reader.read(RecordFile(path, encoding: encoding, sheet: sheet)) { entry in
         let comma = writer.bytes.last == UInt8(ascii: "[") ? "" : ","
         writer.append(Array(#"\#(comma){"line":\#(entry.line),"title":"#.utf8) + entry.utf8 + [UInt8(ascii: "}")])

@@ -15,9 +15,7 @@ public final class CatalogReader {
     public var utf8: [UInt8]
   }
 
-  /// As many as a node's in-memory catalogue holds.
-  private static let maxRecords = 1_000_000
-  private static let maxTitleBytes = 1 << 20
+  private static let maxRecords = Shelf.maxEntries
   private static let maxProblems = 1000
   private static let listNames: Set = [
     "titles", "movies", "films", "shows", "series", "items", "data", "results", "records", "rows", "catalog",
@@ -35,10 +33,14 @@ public final class CatalogReader {
   private(set) var ids: Set<String> = []
   private var recordCount = 0
 
-  /// - Parameter makesIDs: whether a title without an ID gets one from its name and year.
-  public init(_ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false) {
+  /// - Parameters:
+  ///   - makesIDs: whether a title without an ID gets one from its name and year.
+  ///   - clearsEmpty: whether an empty cell clears its field.
+  public init(
+    _ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false, clearsEmpty: Bool = false
+  ) {
     self.mapping = mapping
-    conventions = CellReader.Conventions(dateOrder: dateOrder, makesIDs: makesIDs)
+    conventions = CellReader.Conventions(dateOrder: dateOrder, makesIDs: makesIDs, clearsEmpty: clearsEmpty)
     columns = Columns(mapping, warnings: warnings)
     genres = GenreSpellings(warnings: warnings)
   }
@@ -49,17 +51,18 @@ public final class CatalogReader {
   /// - Throws: `RecordFailure`, or what `each` throws.
   public func read(_ file: RecordFile, each: (Entry) throws -> Void) throws -> String {
     var hasTitleColumn = false
-    let layout = RecordLayout(
-      headerAdvice: "The header needs a column video_id (or id) and a column title. For other names, pass"
-        + " --columns NAME=video_id,NAME=title.", listNames: Self.listNames
+    var layout = RecordLayout(
+      headerAdvice: "The header needs a column video_id (or id) and one for another field, such as title. For other"
+        + " names, pass --columns NAME=video_id,NAME=title.", listNames: Self.listNames
     ) { [mapping, makesIDs = conventions.makesIDs] names in
       let fields = mapping.fields(of: names)
-      guard fields.contains(.title) else { return false }
+      // A JSON object with a name or an ID, and a list of titles, is not a title.
+      let hasList = names.contains { Self.listNames.contains($0.lowercased()) }
+      guard fields.contains(.title) else { return fields.contains(.id) && fields.contains { $0 != .id } && !hasList }
       hasTitleColumn = true
-      // A JSON object with a name and a list of titles is not a title.
-      let isWrapper = fields.count == 1 && names.contains { Self.listNames.contains($0.lowercased()) }
-      return fields.contains(.id) || (makesIDs && !isWrapper)
+      return fields.contains(.id) || (makesIDs && !(hasList && fields.count == 1))
     }
+    layout.maxObjectBytes = TitleLimits.maxTextBytes
     do {
       return try read(file.rereadable(), layout, each: each)
     } catch let failure as RecordFailure where failure.isMissingHeader && hasTitleColumn && !conventions.makesIDs {
@@ -111,14 +114,23 @@ public final class CatalogReader {
       return nil
     }
     do throws(Refusal) {
-      let builder = TitleBuilder(columns: columns, conventions: conventions, warnings: warnings)
+      let builder = TitleBuilder(
+        columns: columns, conventions: conventions, warnings: warnings,
+        keepsNulls: record.hasExplicitNulls || conventions.clearsEmpty)
       let json = genres.unify(try builder.title(record, plan: plan), line: record.line)
       let title = try Self.checked(json)
       let utf8 = json.utf8
-      guard utf8.count <= Self.maxTitleBytes else { throw Refusal("As JSON, the title is over the limit of 1 MiB.") }
+      guard utf8.count <= TitleLimits.maxTextBytes else {
+        throw Refusal("As JSON, the title is over the limit of 1 MiB.")
+      }
+      if utf8.count > TitleLimits.maxBytes, TitleLimits.size(of: title) > TitleLimits.maxBytes {
+        warnings.add(
+          "As JSON, the title is over the limit of 1 MiB. It is refused unless the catalogue has it at that size.",
+          line: record.line, example: title.id)
+      }
       if !ids.insert(title.id).inserted {
         warnings.add(
-          "An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
+          "An earlier title has the same ID. The later one changes it.", line: record.line, example: title.id)
       }
       if SummaryRow.isLabel(title.id) {
         warnings.add("The row may be totals, but is imported as a title.", line: record.line, example: title.id)
@@ -150,9 +162,7 @@ public final class CatalogReader {
 
   private static func checked(_ json: JSON) throws(Refusal) -> Title {
     do {
-      let title = try Title(importing: json)
-      try title.checkNames()
-      return title
+      return try Title(checking: json)
     } catch {
       let steps = (error.pointer ?? "").split(separator: "/")
       let value = steps.reduce(json as JSON?) { value, step in Int(step).flatMap { value?[$0] } ?? value?[String(step)]

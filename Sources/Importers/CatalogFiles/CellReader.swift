@@ -34,6 +34,8 @@ struct CellReader {
     var formats: ColumnFormats?
     /// Whether a title without an ID gets one from its name.
     var makesIDs = false
+    /// Whether an empty cell clears its field.
+    var clearsEmpty = false
   }
 
   static let maxPopularity = 1000.0

@@ -9,6 +9,7 @@ struct TitleBuilder {
   private static let adultRating: JSON = "18+"
   /// A larger object is passed on as it is, and refused by the title's checks.
   private static let maxMembers = 1000
+  private static let neverCleared: Set<Field> = [.id, .title, .type, .state, .episodeOf, .adult]
   private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
   private static let nestedNames: [Field: [String]] = [
     .episodes: ["season_number", "episode_number", "episode_id", "title", "synopsis", "duration_ms"],
@@ -22,6 +23,8 @@ struct TitleBuilder {
   let columns: Columns
   let conventions: CellReader.Conventions
   let warnings: Findings
+  /// Whether a null inside a value clears that part.
+  let keepsNulls: Bool
 
   func title(_ record: Record, plan: Columns.Plan) throws(Refusal) -> JSON {
     if let problem = record.problem { throw Refusal(problem) }
@@ -48,7 +51,9 @@ struct TitleBuilder {
       }
     }
     title = derivingFromName(Self.applyingAdultFlag(title), plan: plan, line: record.line)
-    for field in conventions.makesIDs ? [Field.title] : [.id, .title] where title[field.member] == nil {
+    // The catalogue may have the title already, so only a row without an ID must have a name.
+    let field = conventions.makesIDs ? Field.title : .id
+    if title[Field.id.member] == nil {
       let offer = field == .id && title[Field.title.member] != nil ? " \(Self.idOffer)" : ""
       guard plan.has(field) else {
         throw Refusal(
@@ -56,7 +61,29 @@ struct TitleBuilder {
       }
       throw Refusal("\(field.member) is empty, but every title needs one.\(offer)")
     }
+    return clearing(title, by: record, plan: plan)
+  }
+
+  /// Adds null for each field that the record clears, unless another column has given it a value.
+  private func clearing(_ title: JSON, by record: Record, plan: Columns.Plan) -> JSON {
+    var title = title
+    for case (let cell, let target?) in zip(record.cells, plan.targets) where cell.shown == nil {
+      let isExplicit = cell == .value(.array([])) || (record.hasExplicitNulls && cell == .value(.null))
+      guard isExplicit || conventions.clearsEmpty, !target.isVague, !Self.neverCleared.contains(target.field) else {
+        continue
+      }
+      // A translation cannot be without its title.
+      let slot = target.field == .translations && target.path.last == "title" ? target.slot.dropLast() : target.slot
+      let parent = slot.dropLast().reduce(title as JSON?) { $0 == .null ? $0 : $0?[$1] }
+      guard parent != .null, parent?[slot[slot.count - 1]] == nil else { continue }
+      title = Self.merging(.null, at: slot[...], title)
+    }
     return title
+  }
+
+  /// Whether a member of an episode, or of an object such as `ratings`, goes to the node.
+  private func isKept(_ member: JSON.Member) -> Bool {
+    RecordCell.value(member.value).shown != nil || (keepsNulls && member.value == .null)
   }
 
   private func derivingFromName(_ title: JSON, plan: Columns.Plan, line: Int) -> JSON {
@@ -82,6 +109,8 @@ struct TitleBuilder {
     if Maturity(rating: title[Field.rating.member]?.string) < .adult {
       result = merging(adultRating, at: [Field.rating.member], result)
     }
+    // The catalogue may have milder ones.
+    if title[Field.ratings.member] == nil { result = merging(.null, at: [Field.ratings.member], result) }
     for rating in (title[Field.ratings.member]?.members ?? []).prefix(maxMembers)
     where Maturity(rating: rating.value.string, country: rating.key) < .adult {
       result = merging(adultRating, at: [Field.ratings.member, rating.key], result)
@@ -124,7 +153,7 @@ struct TitleBuilder {
     switch field {
     case .episodes, .markers: return .array((value.array ?? []).map { nested($0, in: field) })
     case .translations, .ratings, .artwork:
-      let members = (value.members ?? []).filter { RecordCell.value($0.value).shown != nil }.map { member in
+      let members = (value.members ?? []).filter(isKept).map { member in
         JSON.Member(member.key, field == .translations ? nested(member.value, in: field) : Self.text(member.value))
       }
       return .object(members)
@@ -137,7 +166,7 @@ struct TitleBuilder {
       return object
     }
     var result: [JSON.Member] = []
-    for member in members where RecordCell.value(member.value).shown != nil {
+    for member in members where isKept(member) {
       var name: String? = member.key
       if !known.contains(member.key) {
         let key = Field.key(member.key)

@@ -17,7 +17,10 @@ struct Reading {
   var warnings: [String] { reader.warnings.groups.map(\.message) }
   var refusals: [Findings.Group] { reader.refusals.groups }
 
-  init(_ lines: String..., columns: String = "", dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false) throws {
+  init(
+    _ lines: String..., columns: String = "", dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false,
+    clearsEmpty: Bool = false
+  ) throws {
     var template = Array("/tmp/marquee-catalog-XXXXXX".utf8CString)
     let descriptor = mkstemp(&template)
     defer { close(descriptor) }
@@ -25,7 +28,8 @@ struct Reading {
     defer { unlink(path) }
     let bytes = Array(lines.joined(separator: "\n").utf8)
     try #require(write(descriptor, bytes, bytes.count) == bytes.count)
-    reader = CatalogReader(try ColumnMapping(columns), dateOrder: dateOrder, makesIDs: makesIDs)
+    reader = CatalogReader(
+      try ColumnMapping(columns), dateOrder: dateOrder, makesIDs: makesIDs, clearsEmpty: clearsEmpty)
     var found: [JSON] = []
     _ = try reader.read(RecordFile(path)) { found.append(try JSON(parsing: $0.utf8)) }
     titles = found
@@ -41,6 +45,36 @@ struct Reading {
         == #"{"video_id":"0","title":"1917","release_year":2019,"artwork":{"thumbnail":"https://a/b"}}"#)
     #expect(reading.reader.warnings.groups.map(\.count) == [1] && reading.warnings[0].contains(#""w", "h""#))
     #expect(reading.reader.columnUses[2] == ColumnUse(name: "year", field: "release_year", example: "2019"))
+  }
+
+  @Test func aRowNeedsOnlyAnIDAndWhatItChanges() throws {
+    let sheet = "id,mpaa,translations.de.synopsis\na,R,\nb,NULL,Neu"
+    #expect(
+      try Reading(sheet).titles.map(\.text) == [
+        #"{"video_id":"a","maturity_rating":"R"}"#, #"{"video_id":"b","translations":{"de":{"synopsis":"Neu"}}}"#,
+      ])
+    let line = #"{"id":"s","episodes":[{"episode_id":"e","synopsis":"New"}]}"#
+    #expect(try Reading(line).titles.first?["episodes"]?.text == #"[{"episode_id":"e","synopsis":"New"}]"#)
+  }
+
+  @Test func onlyAnExplicitValueClearsAField() throws {
+    let line = #"{"id":"a","mpaa":null,"cast":[],"synopsis":"","state":null,"ratings":{"DE":null}}"#
+    #expect(
+      try Reading(line).titles.map(\.text)
+        == [#"{"video_id":"a","ratings":{"DE":null},"maturity_rating":null,"cast":null}"#])
+    #expect(try Reading(#"{"id":"a","mpaa":NaN}"#).titles.map(\.text) == [#"{"video_id":"a"}"#])
+    let sheet = "id,title,mpaa,certification,ratings.DE,translations.de.title,translations.de.synopsis\na,,,R,,,"
+    #expect(
+      try Reading(sheet, clearsEmpty: true).titles.map(\.text)
+        == [#"{"video_id":"a","maturity_rating":"R","ratings":{"DE":null},"translations":{"de":null}}"#])
+  }
+
+  @Test func aSeriesPastTheLimitGoesToTheNodeWithAWarning() throws {
+    let synopsis = String(repeating: "a", count: 16_000)
+    let episodes = (1...70).map { #"{"season":1,"episode":\#($0),"id":"e\#($0)","title":"E","plot":"\#(synopsis)"}"# }
+    let reading = try Reading(
+      #"{"id":"s","title":"S","type":"series","episodes":[\#(episodes.joined(separator: ","))]}"#)
+    #expect(reading.titles.count == 1 && reading.warnings.map { $0.contains("1 MiB") } == [true])
   }
 
   @Test func aGenreHasItsFirstSpelling() throws {
@@ -189,7 +223,7 @@ struct Reading {
       """#
     let titles = try [film, series].map { try JSON(parsing: $0) }
     let reading = try Reading(CatalogCSV.header, titles.map(CatalogCSV.row).joined(separator: "\n"))
-    #expect(try reading.titles.map { try Title(importing: $0) } == titles.map { try Title(importing: $0) })
+    #expect(try reading.titles.map { try Title(checking: $0) } == titles.map { try Title(checking: $0) })
     #expect(reading.warnings.isEmpty)
   }
 }
