@@ -9,7 +9,7 @@ import {path} from "./parts.js"
 /** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{title: Json, version: string}} Stored The version is empty for a title that does not exist. */
 
-const MAX_TRIES = 3
+const MAX_TRIES = 8
 
 /** @param {unknown} value */
 const text = value => JSON.stringify(value ?? null)
@@ -20,15 +20,26 @@ async function fetchTitle(id) {
   return {title: answer ? await read(answer) : {}, version: answer?.headers.get("ETag") ?? ""}
 }
 
+/** @param {unknown} value */
+const isObject = value => typeof value === "object" && value !== null && !Array.isArray(value)
+
+/** The JSON merge patch that turns one value into another. @param {any} old @param {any} wanted @returns {any} */
+function mergePatch(old, wanted) {
+  if (!isObject(old) || !isObject(wanted)) return wanted ?? null
+  return Object.fromEntries(Object.keys({...old, ...wanted}).map(key => [key, mergePatch(old[key], wanted[key])]))
+}
+
 /** Changes some fields of a title's newest version. @param {string} id @param {(newest: Stored) => Json} change */
 export async function update(id, change) {
   for (let tries = 1; ; tries++) {
     const newest = await fetchTitle(id)
-    const title = {...newest.title, ...change(newest)}
+    const changes = Object.entries(change(newest))
+    const patch = Object.fromEntries(changes.map(([field, value]) => [field, mergePatch(newest.title[field], value)]))
     /** @type {Record<string, string>} */
     const headers = newest.version ? {"If-Match": newest.version} : {"If-None-Match": "*"}
     try {
-      return await exchange("PUT", path`/api/v1/catalog/${id}`, title, {headers, seconds: 20})
+      return await exchange(newest.version ? "PATCH" : "PUT", path`/api/v1/catalog/${id}`, patch,
+        {headers, seconds: 20})
     } catch (error) {
       if (!(error instanceof Refusal) || error.status !== 412 || tries === MAX_TRIES) throw error
     }

@@ -15,6 +15,7 @@ const REQUEST_SECONDS = 180
 const SHOWN_TITLES = 5
 const SHOWN_PROBLEMS = 200
 export const DATE_ORDERS = [["", "Detected"], ["dmy", "Day first"], ["mdy", "Month first"]]
+const EMPTY_CELLS = [["", "Keep the field"], ["true", "Clear the field"]]
 const ID_SOURCES = [["", "From the file"], ["true", "Made from names"]]
 
 /** The node's advice names the command's flags. @param {string} text */
@@ -47,7 +48,8 @@ function filePanels(file) {
   const options = form(h(".pair", field("Columns", "columns", {required: false, placeholder: "Nr=video_id,Name=title"}),
     field("Sheet", "sheet", optional), field("Encoding", "encoding", optional),
     select("Date order", "date_order", DATE_ORDERS, ""),
-    select("IDs", "make_ids", ID_SOURCES, "")), "Read the file", async (/** @type {Json} */ values) => {
+    select("IDs", "make_ids", ID_SOURCES, ""),
+    select("Empty cells", "clear_empty", EMPTY_CELLS, "")), "Read the file", async (/** @type {Json} */ values) => {
     if (file.size > MAX_FILE_BYTES) throw new Refusal(413, "The file is over 32 MiB. Split it, or use marquee import.")
     fill(preview, hint("Reading…"))
     const report = await ask("POST", `/api/v1/catalog-conversions?${query(values)}`, file, {seconds: REQUEST_SECONDS})
@@ -76,7 +78,7 @@ const columns = (report, remap) => section("Columns", table("How the columns are
 /** @param {Json} report */
 const samples = report => section("The first titles", table("First titles", [
   column("ID", ({title}) => h("code.clipped", title.video_id)),
-  column("Name", ({title}) => h("bdi.clipped", title.title)),
+  column("Name", ({title}) => h("bdi.clipped", title.title ?? "")),
   column("Year", ({title}) => title.release_year), column("Rating", ({title}) => title.maturity_rating),
   numberColumn("Popularity", ({title}) => title.popularity),
 ], report.titles.slice(0, SHOWN_TITLES), "None."))
@@ -101,9 +103,9 @@ const findings = ({warnings, problems, refused}) => [
 function summary({titles, refused, format, existing}) {
   const progress = h("div")
   const start = form([
-    existing.length > 0 && h(".banner", h("p", `This replaces ${counted(existing.length, "title")}: ${some(existing)}.`,
-      " A replaced title loses every field that the file lacks, such as its episodes or its rating.")),
-    hint("Unless the file has a state, new titles are live at once, and replaced ones keep their state."),
+    existing.length > 0 && h(".banner", h("p", `This changes ${counted(existing.length, "title")}: ${some(existing)}.`,
+      " They keep the fields that the file lacks.")),
+    hint("Unless the file has a state, new titles are live at once, and the others keep their state."),
     progress,
   ], `Import ${counted(titles.length, "title")}`, async () => {
     const result = await send(titles, share => fill(progress, bar("Progress of the import", share)))

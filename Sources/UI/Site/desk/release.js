@@ -29,10 +29,6 @@ export function release({pace, from, announce}, index) {
   return {state: "live", live_from_ms: date.setDate(date.getDate() + days), is_announced: Boolean(announce)}
 }
 
-/** An episode as a series lists it, without what only responses have. @param {Json} episode */
-export const listing = ({season_number, episode_number, episode_id, title, synopsis, duration_ms}) =>
-  ({season_number, episode_number, episode_id, title, synopsis, duration_ms})
-
 /** @param {Json} episode */
 export const label = episode => `S${episode.season_number}:E${episode.episode_number}`
 

@@ -5,7 +5,7 @@ import {field, select} from "../frame/forms.js"
 import {ask, Refusal} from "../staff/api.js"
 import {column, hint, table} from "../staff/parts.js"
 import {badge, button, livePanel, moment, path, prompt} from "./parts.js"
-import {label, listing, release, releaseFields} from "./release.js"
+import {label, release, releaseFields} from "./release.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -44,9 +44,8 @@ async function releaseSeason(route, onChange) {
     const chosen = (await read()).filter(one => String(one.season_number) === values.season
       && one.episode_number >= Number(values.first))
     if (!chosen.length) throw new Refusal(400, "That leaves no episode to release.", "/first")
-    const episodes = chosen.flatMap((one, index) =>
-      ["withdrawn", "deleted"].includes(one.status) ? [] : {...listing(one), ...release(values, index)})
-    await ask("PUT", route, {episodes})
+    const episodes = chosen.map((one, index) => ({episode_id: one.episode_id, ...release(values, index)}))
+    await ask("PUT", route, {episodes, skip_withdrawn: true})
     onChange()
   })
 }
