@@ -281,7 +281,7 @@ def imports(desk, directory):
     desk.sees("1 to 1 of 1 title")
     desk.click("link", "Import")
     desk.attach("Choose a catalogue", file)
-    desk.sees("This replaces 2 titles: cafe and m.")
+    desk.sees("This changes 2 titles: cafe and m.")
     desk.open(f"{SITE}/desk/title?id=cafe")
     desk.until("document.all.genres?.value == 'Drama'")
     desk.sees("Changing licences needs the role licensing")
