@@ -89,6 +89,29 @@ def test_series_with_the_same_season_folder_stay_apart(directory):
         assert {title["title"]: len(title["episodes"]) for title in made.titles()} == {"Tides": 1, "Dunes": 1}
 
 
+def test_a_library_gives_episodes_their_own_ratings_and_states(directory):
+    folder = directory / "library" / "Tides"
+    folder.mkdir(parents=True)
+    (folder / "tvshow.nfo").write_text("<tvshow><mpaa>TV-PG</mpaa></tvshow>")
+    for name in ("S01E01", "S01E02"):
+        (folder / f"{name}.mkv").write_text(name)
+    rated = "<episodedetails><mpaa>TV-MA</mpaa></episodedetails>"
+    (folder / "S01E02.nfo").write_text(rated)
+    with platform(directory) as made:
+
+        def imported(*options):
+            made.run("import", "--jellyfin", directory / "library", *options)
+            [series] = [title for title in made.titles() if title["type"] == "series"]
+            assert series["maturity_rating"] == "TV-PG"
+            episodes = json.loads(made.run("title", "episodes", series["video_id"], "--json").stdout)["episodes"]
+            return [(episode["state"], episode.get("maturity_rating")) for episode in episodes]
+
+        assert imported() == [("live", None), ("live", "TV-MA")]
+        (folder / "S01E01.nfo").write_text(rated)
+        (folder / "S01E03.mkv").write_text("S01E03")
+        assert imported("--draft") == [("live", "TV-MA"), ("live", "TV-MA"), ("draft", None)]
+
+
 def test_subtitles_keep_their_text_and_times(directory):
     with platform(directory) as made:
         token = made.cluster.token(uuid.uuid4(), "content")

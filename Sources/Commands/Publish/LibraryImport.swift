@@ -17,6 +17,10 @@ import World
 
 /// One run. Loop-bound.
 final class LibraryImport {
+  private struct RefusedEpisode: Error {
+    let why: String
+  }
+
   static let kindOption = OptionRule(
     name: "--kind", value: "KIND",
     help: "What the library holds: films or shows (default: decided for each file).")
@@ -26,6 +30,7 @@ final class LibraryImport {
   /// So much of a film's end, with its size, tells it from another: reading a library whole would take hours.
   private static let fingerprintBytes = 64 << 10
   private static let roomPause = Duration.seconds(10)
+  private static let maxTries = 8
 
   private let client: APIClient
   private let world: World
@@ -95,13 +100,25 @@ final class LibraryImport {
   }
 
   private func take(_ title: LibraryTitle) async throws {
+    for tries in 1... {
+      do {
+        let (saved, name) = try await save(title)
+        return try await addMedia(of: saved, named: name)
+      } catch let failure as CommandFailure where failure.problem == "precondition" && tries < Self.maxTries {
+        // An editor has changed it since it was read.
+        continue
+      }
+    }
+  }
+
+  /// - Returns: the title under the ID that the catalogue has for it, without moved episodes; and its name there.
+  private func save(_ title: LibraryTitle) async throws -> (LibraryTitle, String) {
     var title = title
-    var known = try await send(.get, "/api/v1/catalog/\(title.id)", "the title", passing: "no-title")
+    var known = try await stored(title.id)
     if known == nil, let former = formerIDs[title.id] {
-      known = try await send(.get, "/api/v1/catalog/\(former)", "the title", passing: "no-title")
+      known = try await stored(former)
       if known != nil { title.id = former }
     }
-    let path = "/api/v1/catalog/\(title.id)"
     let listed = known.map(Title.init(response:))
     var added = Title(response: title.merged(with: nil, replaces: true)).episodes.filter { episode in
       listed?.episodes.contains { $0.label == episode.label } != true
@@ -110,31 +127,57 @@ final class LibraryImport {
       added.removeAll { $0 == episode }
       title.videos = title.videos.filter { title.id(of: $0) != episode.id }
     }
+    try await addEntries(of: title, added: added, isListed: listed?.isSeries == true)
     var merged = title.merged(with: known, replaces: replaces)
-    if addsDrafts, known == nil {
-      merged = merged.adding([JSON.Member("state", "draft")])
-      let withoutEpisodes = JSON.object(merged.members?.filter { $0.key != "episodes" } ?? [])
-      if !added.isEmpty { try await send(.put, path, "the title", body: .bytes(withoutEpisodes.utf8)) }
-    }
-    if addsDrafts, !added.isEmpty {
-      try await send(
-        .put, "\(path)/episodes", "the episodes", body: .bytes(JSON.object(["episodes": added.apiJSON]).utf8))
-    }
+    if addsDrafts, known == nil { merged = merged.adding([JSON.Member("state", "draft")]) }
     if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
-      try await send(.put, path, "the title", body: .bytes(merged.utf8))
+      let condition = known.map { FetchHeader("If-Match", "\"\(Title.version($0.text))\"") }
+      try await send(
+        .put, "/api/v1/catalog/\(title.id)", "the title", body: .bytes(merged.utf8),
+        headers: [condition ?? FetchHeader("If-None-Match", "*")])
     }
+    return (title, Title(response: merged).title)
+  }
+
+  /// Gives episodes their own states and ratings. That comes first, so that the series never lists one without them.
+  private func addEntries(of series: LibraryTitle, added: [Title.Episode], isListed: Bool) async throws {
+    let ratings = series.episodeRatings
+    var lines = added.filter { addsDrafts || ratings[$0.id] != nil }.map { episode in
+      JSON.present([
+        "video_id": .string(episode.id), "title": .string(episode.title), "episode_of": .string(series.id),
+        "state": addsDrafts ? "draft" : nil,
+      ]).adding(ratings[episode.id] ?? [])
+    }
+    if isListed, !ratings.isEmpty {
+      let answer = try await send(.get, "/api/v1/catalog/\(series.id)/episodes", "the episodes") ?? .null
+      for release in APIList<EpisodeRelease>(response: answer).items where release.status != .deleted {
+        guard let own = ratings[release.episode.id], replaces || release.rating == nil else { continue }
+        lines.append(JSON.object(["video_id": .string(release.episode.id)]).adding(own))
+      }
+    }
+    guard !lines.isEmpty else { return }
+    let body = FetchBody.bytes(lines.flatMap { $0.utf8 + [0x0A] })
+    let answer = try await send(.post, "/api/v1/catalog/import", "the episodes", body: body) ?? .null
+    if let problem = ImportReport(response: answer).problems.first { throw RefusedEpisode(why: problem.why) }
+  }
+
+  private func stored(_ id: String) async throws -> JSON? {
+    try await send(.get, "/api/v1/catalog/\(id)", "the title", passing: "no-title")
+  }
+
+  private func addMedia(of title: LibraryTitle, named titleName: String) async throws {
     for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) { try await put(file, as: kind, of: title.id) }
     for video in title.videos {
       if let file = video.episode?.thumbnail { try await put(file, as: "thumbnail", of: title.id(of: video)) }
       // With a name an episode would become a title of its own.
-      let name = video.episode == nil ? Title(response: merged).title : nil
+      let name = video.episode == nil ? titleName : nil
       try await reporting(video.path) { try await queue(video, id: title.id(of: video), name: name) }
     }
   }
 
   /// Whether an editor has moved an episode that is missing from its place.
   private func isListedElsewhere(_ id: String) async throws -> Bool {
-    try await send(.get, "/api/v1/catalog/\(id)", "the episode", passing: "no-title")?["episode_of"] != nil
+    try await stored(id)?["episode_of"] != nil
   }
 
   private func put(_ file: String, as kind: String, of id: String) async throws {
@@ -250,6 +293,8 @@ final class LibraryImport {
   private func reporting(_ path: String, _ body: () async throws -> Void) async throws {
     do { try await body() } catch let failure as FileFailure {
       report(path, failure.reason)
+    } catch let refusal as RefusedEpisode {
+      report(path, refusal.why)
     } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
       report(path, failure.message)
     }

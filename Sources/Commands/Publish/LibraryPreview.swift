@@ -18,7 +18,7 @@ extension Library {
         JSON.object([
           "video_id": .string(title.id(of: video)), "path": .string(video.path),
           "subtitles": .strings(video.subtitles.map(\.track.name)),
-        ])
+        ]).adding(video.episode?.ratingMembers ?? [])
       }
       entries.append(entry.adding([JSON.Member("video_id", .string(title.id)), JSON.Member("videos", .array(videos))]))
       lines.append(Self.heading(Title(response: entry)))
@@ -42,7 +42,8 @@ extension Library {
   private static func line(_ video: LibraryVideo) -> String {
     let episode = video.episode.map { "S\($0.season)E\($0.number) \($0.title): " } ?? ""
     let subtitles = video.subtitles.map(\.track.name).joined(separator: ", ")
-    return "  \(episode)\(video.path)" + (subtitles.isEmpty ? "" : " (subtitles: \(subtitles))")
+    let rating = video.episode?.rating.map { " (rated \($0))" } ?? ""
+    return "  \(episode)\(video.path)\(rating)" + (subtitles.isEmpty ? "" : " (subtitles: \(subtitles))")
   }
 }
 

@@ -31,6 +31,8 @@ struct EpisodeName {
   let precedesYear: Bool
   /// Whether the day and the month could be read the other way round.
   let isAmbiguous: Bool
+  /// As in `S02E12.5`, which is not episode 12.
+  let hasFraction: Bool
 
   var hasBothNumbers: Bool { form == .standard || form == .cross }
 
@@ -51,11 +53,21 @@ struct EpisodeName {
     self.season = match.season ?? named?.number
     number = match.number
     isAmbiguous = match.isAmbiguous
+    hasFraction = match.form != .date && Self.isFraction(tokens, at: end + 1)
     precedesYear = tokens.year.map { match.form == .cross ? $0 == end + 1 : $0 > end } ?? false
     part = PartMarker(episode: tokens, after: end)
     let rest = tokens.suffix(after: tokens.isAttached(end + 1) ? tokens.wordEnd(end) - 1 : end)
     let text = TitleName.withoutTags(TitleName.withoutBrackets(String(rest.drop { "]).".contains($0) })), from: 0)
     title = text.contains { $0.isLetter || $0.isNumber } ? text : match.title
+  }
+
+  /// Where dots separate all words, `S01E02.3.Wishes` has a title and `S01E02.5.1` a channel layout.
+  private static func isFraction(_ tokens: NameTokens, at: Int) -> Bool {
+    guard tokens.gap(at) == ".", (1...2).contains(tokens.digits(at)),
+      !tokens.isAttached(at + 1) || tokens.text(at + 1) == "v"
+    else { return false }
+    guard at + 1 < tokens.count, tokens.gap(at + 1) == "." else { return true }
+    return tokens.text(at) == "5" && !["0", "1"].contains(tokens.text(at + 1))
   }
 
   /// The index of the next number in `S01E01-E02`, `S01E01E02`, `S01E01-02`, `1x01 - 1x02` or `S01E01.S01E02`.

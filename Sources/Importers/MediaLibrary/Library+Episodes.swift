@@ -72,6 +72,11 @@ extension Library {
       throw LibraryMessage(path: file.path, why: "no episode number in the file name: add one such as S01E02")
     }
     let isNumberedByNFO = !isExplicit && nfo?.episode != nil
+    if name?.hasFraction == true, !isNumberedByNFO {
+      throw LibraryMessage(
+        path: file.path, why: "its episode number has a fraction: give it a whole one, or name it as a special (S00E01)"
+      )
+    }
     let nameSeason = isNumberedByNFO && name?.form == .date ? folderSeason ?? name?.season : name?.season
     let season = (isNumberedByNFO ? nfo?.season : nil) ?? nameSeason ?? folderSeason ?? 1
     return Episode(file: file, name: name, nfo: nfo, series: series, home: home, season: season, number: number)
@@ -119,7 +124,7 @@ extension Library {
       artwork: home?.artwork(stem: nil, ownsFolder: true) ?? [:])
     if let earlier = titlesByID[id] {
       title.videos = earlier.videos
-      _ = title.ratings.raise(to: earlier.ratings)
+      title.ratings.raise(to: earlier.ratings)
     }
     titlesByID[id] = title
   }
@@ -137,14 +142,12 @@ extension Library {
     {
       reader.note(path, "\(readAs) from its name, although its NFO file has other numbers")
     }
-    if let ratings = episode.nfo?.ratings, titlesByID[id]?.ratings.raise(to: ratings) == true {
-      reader.note(path, "its rating is stricter than that of its series, and applies to the whole series")
-    }
     let images = folder.artwork(stem: episode.file.stem, ownsFolder: false)
     let details = LibraryVideo.Episode(
       season: episode.season, number: episode.number,
-      title: episode.nfo?.title ?? episode.name?.title ?? "Episode \(episode.number)", synopsis: episode.nfo?.synopsis,
-      ratings: episode.nfo?.ratings, thumbnail: images["thumbnail"] ?? images["poster"])
+      title: episode.nfo?.title ?? episode.name?.title ?? LibraryVideo.Episode.placeholder(episode.number),
+      synopsis: episode.nfo?.synopsis, ratings: episode.nfo?.ratings, thumbnail: images["thumbnail"] ?? images["poster"]
+    )
     titlesByID[id]?.videos.append(
       LibraryVideo(path: path, subtitles: subtitles.tracks(ofVideo: episode.file.stem), episode: details))
   }

@@ -12,6 +12,13 @@ public struct LibraryVideo {
     let ratings: NFORatings?
     /// The path of its image.
     public let thumbnail: String?
+
+    public var rating: String? { ratings?.main }
+    /// The fields of its own entry in the catalogue; empty if it is not rated.
+    public var ratingMembers: [JSON.Member] { rating == nil ? [] : ratings?.members ?? [] }
+
+    /// The title of an episode for which the library has none.
+    static func placeholder(_ number: Int) -> String { "Episode \(number)" }
   }
 
   public let path: String
@@ -57,39 +64,50 @@ public struct LibraryTitle {
     ])
   }
 
+  /// By ID, the rating fields of the episodes that have their own.
+  public var episodeRatings: [String: [JSON.Member]] {
+    var ratings: [String: [JSON.Member]] = [:]
+    for video in videos where video.episode?.rating != nil { ratings[id(of: video)] = video.episode?.ratingMembers }
+    return ratings
+  }
+
   /// What the catalogue is to hold.
   /// - Parameters:
   ///   - known: what it holds now; what the library does not say stays in any case.
   ///   - replaces: whether the library wins where both say something.
   public func merged(with known: JSON?, replaces: Bool) -> JSON {
-    func union<Item, Key: Hashable>(_ old: [Item], _ new: [Item], by key: (Item) -> Key) -> [Item] {
-      var seen: Set<Key> = []
-      return (replaces ? new + old : old + new).filter { seen.insert(key($0)).inserted }
-    }
-    func numbers(_ episode: JSON) -> [Int64] { ["season_number", "episode_number"].map { episode[$0]?.integer ?? 0 } }
-    let episodes = union(known?["episodes"]?.array ?? [], videos.compactMap(json(ofEpisode:)), by: numbers)
-      .sorted { numbers($0).lexicographicallyPrecedes(numbers($1)) }
     // An editor's rating is not overridden by the library's ratings by country.
     let isUnrated = known?["maturity_rating"] == nil
     let old = (known?.members ?? []).filter { member in
       member.key != "episodes" && member.value != .array([]) && !(isUnrated && member.value.members?.isEmpty == true)
     }
-    let merged = JSON.object(union(old, members + ratings.members, by: \.key))
-    let raised = ratings(of: merged, raisedByEpisodesNotIn: known)
-    let kept = (merged.members ?? []).filter { member in !raised.contains { $0.key == member.key } }
-    return .object(kept + raised + [JSON.Member("episodes", .array(episodes))])
+    let new = members + ratings.members(keeping: known?["ratings"]?.members ?? [])
+    let episodes = mergedEpisodes(with: known?["episodes"]?.array ?? [], replaces: replaces)
+    return .object(
+      (replaces ? new.filled(from: old) : old.filled(from: new)) + [JSON.Member("episodes", .array(episodes))])
   }
 
-  /// A new episode must not reach profiles that its own rating excludes. Empty if no rating changes.
-  private func ratings(of title: JSON, raisedByEpisodesNotIn known: JSON?) -> [JSON.Member] {
-    guard let knownEpisodes = known?["episodes"]?.array else { return [] }
-    let knownIDs = Set(knownEpisodes.compactMap { $0["episode_id"]?.string })
-    let before = NFORatings(title: title)
-    var raised = before
-    for video in videos where !knownIDs.contains(id(of: video)) {
-      if let own = video.episode?.ratings { _ = raised.raise(to: own) }
+  private func mergedEpisodes(with known: [JSON], replaces: Bool) -> [JSON] {
+    func numbers(_ episode: JSON) -> [Int64] { ["season_number", "episode_number"].map { episode[$0]?.integer ?? 0 } }
+    var episodes = Dictionary(known.map { (numbers($0), $0) }) { first, _ in first }
+    for video in videos {
+      guard let episode = video.episode, let new = json(ofEpisode: video) else { continue }
+      guard let old = episodes[numbers(new)] else {
+        episodes[numbers(new)] = new
+        continue
+      }
+      guard replaces else { continue }
+      let isNamed = episode.title != LibraryVideo.Episode.placeholder(episode.number)
+      let given = (new.members ?? []).filter { isNamed || $0.key != "title" }
+      // In the catalogue's order, so that an episode that stays the same compares equal.
+      let updated = (old.members ?? []).map { member in given.first { $0.key == member.key } ?? member }
+      episodes[numbers(new)] = .object(updated.filled(from: given))
     }
-    guard raised != before else { return [] }
-    return raised.members + (raised.byCountry.isEmpty ? [JSON.Member("ratings", .object([]))] : [])
+    return episodes.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value)
   }
+}
+
+extension [JSON.Member] {
+  /// These, and those of the others whose names they lack.
+  func filled(from others: Self) -> Self { self + others.filter { other in !contains { $0.key == other.key } } }
 }

@@ -49,7 +49,7 @@ struct NFO {
     // A video of several episodes has a root element for each.
     for start in text.xml.ranges(of: "<episodedetails".utf8).dropFirst().prefix(Self.maxEpisodes) {
       let episode = try XMLElement.root(of: Array(text.xml[start.lowerBound...]))
-      _ = ratings.raise(to: Self.ratings(of: Self.lowercased(episode)))
+      ratings.raise(to: Self.ratings(of: Self.lowercased(episode)))
     }
     if let encoding = text.guessedEncoding {
       notes.append("the encoding was guessed as \(encoding); if the text looks wrong, save the file as UTF-8")

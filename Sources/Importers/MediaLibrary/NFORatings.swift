@@ -14,13 +14,14 @@ struct NFORatings: Equatable {
   /// Those that are not understood, as the file has them.
   private(set) var unknown: [String] = []
   private var isCustom = false
+  /// Also those whose ratings are left out of `byCountry`.
+  private var namedCountries: Set<String> = []
 
   init() {}
 
-  /// Those of a title in the catalogue.
-  init(title: JSON) {
-    main = title["maturity_rating"]?.string
-    for member in title["ratings"]?.members ?? [] { byCountry[member.key] = member.value.string }
+  static func == (left: Self, right: Self) -> Bool {
+    left.main == right.main && left.byCountry == right.byCountry && left.unknown == right.unknown
+      && left.isCustom == right.isCustom
   }
 
   /// - Parameter custom: `<customrating>`, which replaces all others, as in Jellyfin's parental control.
@@ -41,33 +42,36 @@ struct NFORatings: Equatable {
       if let country { byCountry[country] = strictest }
     }
     unknown = Set(unknown).sorted()
+    namedCountries = Set(byCountry.keys)
     dropRedundant()
   }
 
-  /// Takes an episode's ratings where they are stricter, because the catalogue rates only the series.
-  /// - Returns: whether anything changed.
-  mutating func raise(to episode: NFORatings) -> Bool {
-    guard let rating = episode.main else { return false }
-    let before = self
-    for country in Set(byCountry.keys).union(episode.byCountry.keys) {
-      let other = episode.byCountry[country] ?? rating
+  /// Takes other ratings where they are stricter: for a video of several episodes, or a series in several folders.
+  mutating func raise(to others: NFORatings) {
+    guard let rating = others.main else { return }
+    for country in Set(byCountry.keys).union(others.byCountry.keys) {
+      let other = others.byCountry[country] ?? rating
       let current = byCountry[country] ?? main
       let isStricter = Maturity(rating: other, country: country) > Maturity(rating: current, country: country)
       byCountry[country] = isStricter ? other : current
     }
     if Maturity(rating: rating) > Maturity(rating: main) { main = rating }
     dropRedundant()
-    return self != before
   }
 
   private mutating func dropRedundant() {
     byCountry = byCountry.filter { Maturity(rating: $0.value, country: $0.key) != Maturity(rating: main) }
   }
 
-  var members: [JSON.Member] {
-    let countries = byCountry.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }
+  var members: [JSON.Member] { members(keeping: []) }
+
+  /// - Parameter known: the catalogue's ratings by country. They stay where the file has none, unless it is custom.
+  func members(keeping known: [JSON.Member]) -> [JSON.Member] {
+    let own = byCountry.map { JSON.Member($0.key, .string($0.value)) }
+    let kept = isCustom ? [] : known.filter { !namedCountries.contains($0.key) }
+    let countries = own.filled(from: kept).sorted { $0.key < $1.key }
     // An empty object lets a custom rating replace the ratings that the catalogue has by country.
-    let ratings = countries.isEmpty && !isCustom ? nil : JSON.object(countries)
+    let ratings = countries.isEmpty && known.isEmpty && !isCustom ? nil : JSON.object(countries)
     return JSON.present(["maturity_rating": main.map(JSON.string), "ratings": ratings]).members ?? []
   }
 
