@@ -69,7 +69,7 @@ private struct Tree: LibraryDisk {
       "G/G 12.nfo=<episodedetails><season>4</season><episode>9</episode><mpaa>TV-MA</mpaa></episodedetails>")
     #expect(
       library.summary == [
-        "24 1x1", "A 1x3", "B 0x1 3x7", "C 1x1", "D 1x1 2x1", "E 1x112", "Extras 1x1", "F 2021x309", "G TV-MA 4x9",
+        "24 1x1", "A 1x3", "B 0x1 3x7", "C 1x1", "D 1x1 2x1", "E 1x112", "Extras 1x1", "F 2021x309", "G 4x9",
       ])
     #expect(library.refused == ["odd.mkv"])
   }
@@ -139,21 +139,39 @@ private struct Tree: LibraryDisk {
       "A (1990)/A (1990).mkv", "A (1990)/A (1990).nfo=<movie/>", "A (1990)/movie.nfo=<movie><mpaa>R</mpaa></movie>",
       "B.mkv", "B.nfo=<movie><mpaa>FR:U / R</mpaa></movie>", "C.mkv", "C.nfo=<movie><mpaa>Rated R:</mpaa></movie>",
       "D S01E01-E02.mkv", "D S01E01-E02.nfo=\(episodes.joined(separator: "\n"))")
-    #expect(library.summary == ["A 1990 R", "B R", "C R", "D TV-MA 1x1"])
+    #expect(library.summary == ["A 1990 R", "B R", "C R", "D 1x1"])
+    #expect(library.titles.flatMap(\.videos).compactMap { $0.episode?.rating } == ["TV-MA"])
   }
 
-  @Test func aNewEpisodeRaisesTheRatingInTheCatalogue() throws {
-    let nfo = "A/tvshow.nfo=<tvshow><mpaa>TV-Y</mpaa></tvshow>"
-    let known = try #require(read(nfo, "A/S01E01.mkv").titles.first).merged(with: nil, replaces: false)
+  @Test func anEpisodeHasItsOwnRating() throws {
     let library = read(
-      nfo, "A/S01E01.mkv", "A/S01E02.mkv", "A/S01E02.nfo=<episodedetails><mpaa>TV-MA</mpaa></episodedetails>")
+      "A/tvshow.nfo=<tvshow><mpaa>TV-Y</mpaa></tvshow>", "A/S01E01.mkv", "A/S01E02.mkv",
+      "A/S01E02.nfo=<episodedetails><mpaa>TV-MA</mpaa></episodedetails>")
     let series = try #require(library.titles.first)
-    let raised = series.merged(with: known, replaces: false)
-    #expect(raised["maturity_rating"] == "TV-MA")
-    // What an editor decides afterwards stays.
-    let others = (raised.members ?? []).filter { $0.key != "maturity_rating" }
-    let edited = JSON.object(others + [JSON.Member("maturity_rating", "TV-14")])
-    #expect(series.merged(with: edited, replaces: false)["maturity_rating"] == "TV-14")
+    #expect(library.summary == ["A TV-Y 1x1 1x2"] && library.notes.isEmpty)
+    #expect(series.episodeRatings == ["\(series.id)-s1e2": [JSON.Member("maturity_rating", "TV-MA")]])
+  }
+
+  @Test func replacingKeepsWhatTheLibraryLacks() throws {
+    let library = read("A/tvshow.nfo=<tvshow><mpaa>US:TV-Y / DE:FSK 16 / GB:U</mpaa></tvshow>", "A/S01E01.mkv")
+    let series = try #require(library.titles.first)
+    let episode =
+      #"{"season_number":1,"episode_number":1,"episode_id":"\#(series.id)-s1e1","title":"Pilot","synopsis":"S"}"#
+    let known = #"{"title":"B","cast":["C"],"ratings":{"DE":"6","FR":"12","GB":"18"},"episodes":[\#(episode)]}"#
+    let merged = series.merged(with: try JSON(parsing: known), replaces: true)
+    #expect(merged["title"] == "A" && merged["cast"]?.array == ["C"] && merged["episodes"]?[0]?.text == episode)
+    #expect(merged["ratings"]?.text == #"{"DE":"FSK 16","FR":"12"}"#)
+  }
+
+  @Test(arguments: ["Tides S02E12.5", "Tides.S02E12.5.Recap", "Tides 2x12.5 - Recap", "[G] Tides - 12.5 [1080p]"])
+  func aFractionalEpisodeNumberIsRefused(name: String) {
+    let library = read("Tides/\(name).mkv", kind: .shows)
+    #expect(library.titles.isEmpty && library.problems.map { $0.why.contains("fraction") } == [true])
+  }
+
+  @Test(arguments: ["Tides.S02E12.5.1.x264", "Tides.S02E12.720p", "Tides.S02E12.3.Wishes", "Tides.S02E12.4K"])
+  func otherNumbersMayFollowAnEpisodes(name: String) {
+    #expect(read("Tides/\(name).mkv", kind: .shows).summary == ["Tides 2x12"])
   }
 
   @Test func aFolderDoesNotOverrideAClearName() {
