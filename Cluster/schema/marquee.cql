@@ -125,6 +125,9 @@ CREATE TABLE IF NOT EXISTS track_changes (queue INT, video_id TEXT, type TEXT, t
 -- dub records that the track was removed, for the jobs that were under way then.
 CREATE TABLE IF NOT EXISTS dubs (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track));
 
+-- The audio and subtitle tracks of a title's source that an editor has removed or replaced. Encodes leave them out.
+CREATE TABLE IF NOT EXISTS removed_tracks (video_id TEXT, type TEXT, track TEXT, PRIMARY KEY ((video_id), type, track));
+
 -- The intro and credits that were detected in an episode, and an editor's decision on each, as JSON.
 CREATE TABLE IF NOT EXISTS marker_detections (video_id TEXT PRIMARY KEY, results TEXT, intro_decision TEXT,
   credits_decision TEXT, problem TEXT);

@@ -15,7 +15,6 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
   case retention, cdnSegments, settingsComparison, indexPlans
   case refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
-  case trackRemovals
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -86,7 +85,6 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")
     case .keptRevocations: (6, "Revocations that a restore keeps")
     case .episodeLicensors: (6, "Viewing sums for each episode")
-    case .trackRemovals: (6, "Removed tracks that stay removed after a new encode")
     }
   }
 
