@@ -7,6 +7,7 @@ RELEASE is the binary built in CHECKOUT, a checkout of that release. The result 
 script: the directories of three stopped nodes, and expected.json with the rows and jobs as that release read them.
 From format 3 on, the nodes have a snapshot, and the folder backups is the target of their continuous backup.
 From format 4 on, they have a vector index and what service_data.py writes.
+From format 5 on, they also have what release_5_data.py writes.
 """
 
 import json
@@ -25,6 +26,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Benchmarks"))
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 import backups
+import release_5_data
 import service_data
 import steady_inserts
 from api_calls import call
@@ -106,8 +108,9 @@ SNAPSHOT = "recorded"
 LAST_STATEMENT = "DELETE FROM shop.people WHERE id = 0"
 
 
-def archive(number: int) -> Path:
-    return HERE / f"format-{number}.tar.xz"
+def archive(name: int | str) -> Path:
+    """A number names a data format."""
+    return HERE / (f"format-{name}.tar.xz" if isinstance(name, int) else f"{name}.tar.xz")
 
 
 def execute(*statements: str) -> list[list[Any]]:
@@ -158,7 +161,7 @@ def snapshot_and_back_up(cluster: Cluster) -> list[dict[str, str]]:
     cluster.marquee("snapshot", "take", "--name", SNAPSHOT, "--secret-file", cluster.directory / "token-secret")
     (rows,) = read_rows(LATER_QUERIES[:1]).values()
     target = cluster.directory.parent / "backups"
-    with reconfigured(cluster, '  target: ""\n', f"  target: {target}\n"):
+    with reconfigured(cluster, {'  target: ""\n': f"  target: {target}\n"}):
         wait_until(backups.restorable, 120, "the first base backup is taken")
         backups.wait_for_media(cluster)
         cqlsh(1, "-e", f"CONSISTENCY ALL; {LAST_STATEMENT}")
@@ -170,25 +173,42 @@ def snapshot_and_back_up(cluster: Cluster) -> list[dict[str, str]]:
     return rows
 
 
-def reconfigure(cluster: Cluster, line: str, replacement: str) -> dict[Path, str]:
-    """Restarts the nodes with another setting, and returns their previous configuration files."""
+def reconfigure(cluster: Cluster, replacements: dict[str, str]) -> dict[Path, str]:
+    """Restarts the nodes with other settings, and returns their previous configuration files.
+
+    Of equal lines, the last is replaced."""
     cluster.down()
     files = {file: file.read_text() for file in cluster.directory.glob("node-*/marquee.yaml")}
-    for file, text in files.items():
-        expect(line in text, f"{file} lacks the line {line!r}")
-        file.write_text(text.replace(line, replacement))
+    for file in files:
+        for line, replacement in replacements.items():
+            before, found, after = file.read_text().rpartition(line)
+            expect(found, f"{file} lacks the line {line!r}")
+            file.write_text(before + replacement + after)
     cluster.up()
     return files
 
 
 @contextmanager
-def reconfigured(cluster: Cluster, line: str, replacement: str) -> Iterator[None]:
-    """Restarts the nodes with another setting. After the block they are stopped, and have their old one."""
-    files = reconfigure(cluster, line, replacement)
+def reconfigured(cluster: Cluster, replacements: dict[str, str]) -> Iterator[None]:
+    """Restarts the nodes with other settings. After the block they are stopped, and have their old ones."""
+    files = reconfigure(cluster, replacements)
     yield
     cluster.down()
     for file, text in files.items():
         file.write_text(text)
+
+
+def write_release_5(cluster: Cluster) -> dict[str, Any]:
+    mail = cluster.directory.parent / "mail"
+    mail.mkdir()
+    execute(*release_5_data.STATEMENTS)
+    with reconfigured(cluster, release_5_data.login_settings(cluster)):
+        release_5_data.add_role()
+    with reconfigured(cluster, release_5_data.settings(mail)):
+        written = release_5_data.write(cluster, mail)
+    cluster.up()
+    release_5_data.finish(cluster, written)
+    return {"release_5": written, **service_data.listings(cluster)}
 
 
 def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
@@ -211,21 +231,37 @@ def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
     queries = QUERIES + LATER_QUERIES if number >= 3 else QUERIES
     services = {}
     if number >= 4:
-        reconfigure(cluster, "  provider: none\n", "  provider: test\n")
+        reconfigure(cluster, {"  provider: none\n": "  provider: test\n"})
         services = service_data.write(cluster)
         cqlsh(1, "-e", "CONSISTENCY ALL; " + "; ".join(VECTOR_STATEMENTS))
         queries = [*queries, "SELECT * FROM marquee.episodes", "SELECT * FROM shop.films", NEAREST]
+    if number >= 5:
+        services |= write_release_5(cluster)
+        queries = [*queries, *release_5_data.QUERIES]
     snapshot = snapshot_and_back_up(cluster) if number >= 3 else None
     rows = read_rows(queries)
     # Restarting moves the rows into LevelDB's tables. Without workers, the last job stays queued and in its log.
-    with reconfigured(cluster, "  workers: auto\n", "  workers: 0\n"):
+    with reconfigured(cluster, {"  workers: auto\n": "  workers: 0\n"}):
         queued = submit("queued", source, editor)
+        if number >= 5:
+            detect = ["marker", "detect", release_5_data.WEEKLY, "--secret-file", cluster.directory / "token-secret"]
+            wait_until(lambda: cluster.run(*detect).returncode == 0, 30, "a detection is queued")
     return {"rows": rows, "jobs": jobs, "queued_job": queued, "snapshot": snapshot, **services}
 
 
 def without_traces(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
     """Leaves out what names the machine that wrote it."""
     return None if Path(member.name).name in ("node.log", "pid", "LOG", "LOG.old") else member
+
+
+def store(name: int | str, directory: Path, expected: dict[str, Any], target: Path | None = None) -> None:
+    """Writes the archive of a stopped cluster, and of its backup target."""
+    (directory / "expected.json").write_text(json.dumps(expected, indent=1))
+    with tarfile.open(archive(name), "w:xz", preset=8) as output:
+        output.add(directory, "cluster", filter=without_traces)
+        if target:
+            output.add(target, "backups")
+    print(f"{archive(name).name}: {archive(name).stat().st_size:,} bytes")
 
 
 def main() -> None:
@@ -240,12 +276,7 @@ def main() -> None:
             expected = fill(cluster, number, Path(sys.argv[2]))
         finally:
             cluster.down()
-        (cluster.directory / "expected.json").write_text(json.dumps(expected, indent=1))
-        with tarfile.open(archive(number), "w:xz") as output:
-            output.add(cluster.directory, "cluster", filter=without_traces)
-            if number >= 3:
-                output.add(Path(folder) / "backups", "backups")
-    print(f"{archive(number).name}: {archive(number).stat().st_size:,} bytes")
+        store(number, cluster.directory, expected, Path(folder) / "backups" if number >= 3 else None)
 
 
 if __name__ == "__main__":

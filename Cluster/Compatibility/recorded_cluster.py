@@ -23,8 +23,8 @@ from data_formats import ADA, PROFILE, VIDEO, execute
 Expected = dict[str, Any]
 
 
-def unpack(directory: Path, number: int) -> Expected:
-    with tarfile.open(data_formats.archive(number)) as archive:
+def unpack(directory: Path, name: int | str) -> Expected:
+    with tarfile.open(data_formats.archive(name)) as archive:
         archive.extractall(directory)
     return dict(json.loads((directory / "cluster/expected.json").read_text()))
 
@@ -37,19 +37,19 @@ def clock_after_recording(directory: Path, days: int) -> AbstractContextManager[
 
 @contextmanager
 def opened(
-    directory: Path, number: int, days_later: int | None = 1, **sections: str
+    directory: Path, recording: int | str, days_later: int | None = 1, **sections: str
 ) -> Iterator[tuple[Cluster, Expected]]:
     """The recorded cluster under this release, so many days after it was recorded, or with None on the real clock.
 
     `sections` replace those of the nodes' configuration. Emails go to the folder `mail`.
     """
-    expected = unpack(directory, number)
+    expected = unpack(directory, recording)
     (directory / "mail").mkdir()
     sections["mail"] = f"{{url: 'file:{directory}/mail', from: a@example.org}}"
     for file in directory.glob("cluster/node-*/marquee.yaml"):
         text = file.read_text()
         for name, value in sections.items():
-            text = re.sub(rf"(?m)^{name}:\n(  .*\n)*", "", text) + f"\n{name}: {value}\n"
+            text = re.sub(rf"(?m)^{name}:.*\n(  .*\n)*", "", text) + f"\n{name}: {value}\n"
         file.write_text(text)
     clock = nullcontext() if days_later is None else clock_after_recording(directory, days_later)
     with clock, harness.running_cluster(directory, 3) as cluster:

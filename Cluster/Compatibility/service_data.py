@@ -118,9 +118,11 @@ def write(cluster: Cluster) -> dict[str, Any]:
     imported = import_customers(cluster, folder)
     subscriber = subscribe_and_watch()
     audit_at_rest(cluster)
+    return {"subscriber": subscriber, "imported_csv": imported, **listings(cluster)}
+
+
+def listings(cluster: Cluster) -> dict[str, Any]:
     return {
-        "subscriber": subscriber,
-        "imported_csv": imported,
         "customers": report(cluster, "customers", "list")["customers"],
         "price_book": json.loads(operate(cluster, "billing", "prices")),
     }

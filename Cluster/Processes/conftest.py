@@ -13,6 +13,8 @@ import pytest
 from pool import Pool
 from results import Results
 
+pytest.register_assert_rewrite("service_checks")
+
 # Marks by module. A new test may also carry them itself, as `@pytest.mark.alone`.
 MARKS = {
     "cassandra": ["test_cassandra", "test_levels", "test_migrate"],
