@@ -4,41 +4,23 @@ import json
 import re
 from pathlib import Path
 
-import cluster as binaries
 import harness
 import key_server
 import pytest
-import releases
 from api_calls import operate, report
+from avc3_titles import EPISODE, TARGETS, add_subtitles, clip, opened_with
 from cluster import Cluster, cqlsh, load_schemas, wait_until
 from published_title import PublishedTitle, fetch
-from recorded_cluster import opened, wait_for_schema
-from titles import Title, beeps, ffmpeg
+from recorded_cluster import expect_frames
+from titles import Title, ffmpeg
 
 SETTINGS = "{workers: 4, chunk_s: 1}"
-
-
-def clip(directory: Path, size: str, rate: str = "12") -> Path:
-    """A sharp shot, and a soft one that a smaller frame size suits."""
-    graph = (
-        f"testsrc2=s={size}:r={rate}:d=1.5[sharp];color=gray:s=64x36:r={rate}:d=1.5,noise=alls=90,"
-        f"scroll=h=0.013,scale=s={size},setsar=1,eq=brightness=0.2[soft];[sharp][soft]concat"
-    )
-    file = directory / f"{size}.mp4"
-    ffmpeg("-f", "lavfi", "-i", graph, *beeps(3), "-r", rate, "-preset", "ultrafast", "-crf", 12, file)
-    return file
 
 
 def says(cluster: Cluster, *words: str) -> str:
     done = cluster.run(*words, "--secret-file", cluster.directory / "token-secret")
     print(done.stdout + done.stderr)
     return " ".join((done.stdout + done.stderr).split())
-
-
-def add_subtitles(cluster: Cluster, name: str) -> None:
-    file = cluster.directory / "late.srt"
-    file.write_text("1\n00:00:00,500 --> 00:00:01,500\nGuten Abend\n")
-    operate(cluster, "track", "add", name, "de", file)
 
 
 def expect_converted(old: PublishedTitle, new: PublishedTitle) -> list[bool]:
@@ -70,44 +52,24 @@ def expect_converted(old: PublishedTitle, new: PublishedTitle) -> list[bool]:
 
 
 def test_a_title_of_level_4_is_listed_and_converted_once(directory: Path) -> None:
-    with opened(directory, 4, encoding=SETTINGS) as (cluster, _):
-        wait_for_schema(cluster)
-        title = Title(cluster, clip(directory, "640x360"), "bars-1", target_vmaf=70)
-        title.encoding()
-        old = PublishedTitle(cluster, title.name)
+    with opened_with(directory, [EPISODE]) as cluster:
+        old = PublishedTitle(cluster, EPISODE)
         assert re.search("1 title has no avc1 ladder.*: bars-1 finish the upgrade", says(cluster, "doctor"))
-        assert "feature level" in says(cluster, "convert", title.name)
+        assert "feature level" in says(cluster, "convert", EPISODE)
         operate(cluster, "upgrade", "finalize")
         assert "No such title" in says(cluster, "convert", "nothing")
-        assert "bars-1 now has an avc1 ladder" in says(cluster, "convert", title.name)
-        assert expect_converted(old, PublishedTitle(cluster, title.name)) == [False, True]
-        assert "already has" in says(cluster, "convert", title.name)
+        assert "bars-1 now has an avc1 ladder" in says(cluster, "convert", EPISODE)
+        assert expect_converted(old, PublishedTitle(cluster, EPISODE)) == [False, True]
+        assert "already has" in says(cluster, "convert", EPISODE)
         assert "avc1" not in says(cluster, "doctor")
-        assert "not scored: 360p the original encode: " in says(cluster, "report", title.name)
+        assert "not scored: 360p the original encode: " in says(cluster, "report", EPISODE)
 
 
 @pytest.mark.slow
-@pytest.mark.upgrade
-def test_titles_of_the_last_release_are_converted_and_restored(directory: Path) -> None:
-    new_binary = binaries.MARQUEE
-    binaries.MARQUEE = releases.last_binary()
-    source = clip(directory, "640x360", "24000/1001")
-    ffmpeg(*beeps(3), directory / "dub.wav")
-    with harness.running_cluster(directory, 1, f"encoding: {SETTINGS}\n") as cluster:
-        operate(cluster, "schema", "apply")
-        # Below a target of 92, the top rendition has mixed sizes.
-        targets = {"cbcs": 70, "cenc": 70, "none": 93}
-        titles = [Title(cluster, source, name, protection=name, target_vmaf=vmaf) for name, vmaf in targets.items()]
-        for title in titles:
-            title.encoding()
-        add_subtitles(cluster, "cbcs")
-        operate(cluster, "track", "add", "cbcs", "de", directory / "dub.wav")
-        cluster.stop(1)
-        binaries.MARQUEE = new_binary
-        cluster.start(1)
-        wait_for_schema(cluster)
+def test_titles_of_level_4_are_converted_and_restored(directory: Path) -> None:
+    with opened_with(directory, TARGETS, days_later=None) as cluster:
         operate(cluster, "upgrade", "finalize")
-        old = {title.name: PublishedTitle(cluster, title.name) for title in titles}
+        old = {name: PublishedTitle(cluster, name) for name in TARGETS}
         # Rows of release 3 have no codec strings. These two columns always have one timestamp.
         variants = [{k: v for k, v in one.items() if k != "codec_string"} for one in old["none"].encoding["variants"]]
         mpd = old["none"].encoding["manifests"]["dash"].rsplit("/", 1)[1]
@@ -118,8 +80,7 @@ def test_titles_of_the_last_release_are_converted_and_restored(directory: Path) 
         new = {name: PublishedTitle(cluster, name) for name in old}
         for name, before in old.items():
             assert expect_converted(before, new[name]) == [name == "none", True]
-        for kind in ("hls", "dash"):
-            assert len(titles[2].measure(kind)[0]) == len(old["none"].renditions[0].frames())
+        expect_frames(new["none"].encoding, len(old["none"].renditions[0].frames()))
         assert says(cluster, "convert", "--all") == "every title has an avc1 ladder"
         operate(cluster, "backup", "create", "--to", directory / "target")
     (directory / "restored").mkdir()

@@ -5,16 +5,16 @@ import uuid
 from contextlib import contextmanager
 from urllib.parse import quote
 
+import avc3_titles
 import harness
 import pytest
 import library
 import test_bad_clips
 import test_odd_clips
-from api_calls import operate
 from cluster import ROOT, TOOLS, address, expect, request
 from pages import served
 from play import PAGES, PlayerFiles, to_end
-from recorded_cluster import opened, wait_for_schema
+from published_title import PublishedTitle, fetch
 from titles import FILM, WORKERS, Title, beeps, ffmpeg, flashes
 
 CLIP = TOOLS / "clips" / "trailer_bbb.mp4"
@@ -25,7 +25,7 @@ PASS_SECONDS = 10
 HOOKS = ROOT / "Cluster" / "Clients" / "media_pass.js"
 # How a browser shows a shot of the lower rung's size within the upper one.
 SMALLER_SHOT = "428x182"
-CUE = "A rabbit wakes up."
+CUE = avc3_titles.CUE
 SHOW_SUBTITLES = {"hlsjs": "player.subtitleTrack = 0;", "shaka": "player.selectTextTrack(player.getTextTracks()[0]);",
                   "dashjs": "player.enableText(true); player.setTextTrack(0);"}
 # Adds the cues that were on the screen to the page's report.
@@ -186,29 +186,35 @@ def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
     print(f"        picture and sound are {max(abs(one['ends'][0] - one['ends'][1]) for one in reports) * 1000:.0f} ms apart at most", flush=True)
 
 
+@contextmanager
+def with_bikes(directory, sizes):
+    """Feature level 4 has mixed sizes within a rendition, so those titles are recorded."""
+    if sizes == 2:
+        with avc3_titles.opened_with(directory, avc3_titles.BIKES, days_later=None) as cluster:
+            yield cluster
+        return
+    with harness.running_cluster(directory, 3, WORKERS) as cluster:
+        test_bad_clips.load_schema()
+        avc3_titles.encode_bikes(cluster, directory)
+        yield cluster
+
+
 @pytest.mark.peers("players")
 @pytest.mark.slow
 @pytest.mark.parametrize("sizes", [1, 2], ids=["avc1", "avc3"])
 def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(directory, sizes):
-    clip = directory / "bikes.mkv"
-    (directory / "cues.srt").write_text(f"1\n00:00:00,500 --> 00:00:09,000\n{CUE}\n")
-    ffmpeg("-i", TOOLS / "clips" / "bikes.mp4", *beeps(10), "-i", directory / "cues.srt", *"-map 0 -map 1 -map 1 -map 2 -c:v copy -c:a flac".split(),
-           "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=ger", "-metadata:s:s", "language=eng", clip)
-    # Feature level 4 mixes sizes, as the titles of earlier releases do.
-    with opened(directory, 4, days_later=None, encoding="{workers: 4}") as (cluster, _), pages() as base:
-        wait_for_schema(cluster)
-        if sizes == 1:
-            operate(cluster, "upgrade", "finalize")
-        test_bad_clips.load_schema()
+    with with_bikes(directory, sizes) as cluster, pages() as base:
         wanted = []
-        for title in [Title(cluster, clip, scheme or "clear", protection=scheme, target_vmaf=75) for scheme in (None, "cenc", "cbcs")]:
-            expect(len({shot["size"] for shot in title.figures()["variants"][0]["shots"]}) == sizes, f"the top rung does not have {sizes} sizes")
-            told = title.has("audio_tracks", "language", ["en", "de"]).encoding()
+        for name in avc3_titles.BIKES:
+            told = PublishedTitle(cluster, name).encoding
+            shots = json.loads(fetch(told["report"]["shots_url"]))["variants"][0]["shots"]
+            expect(len({shot["size"] for shot in shots}) == sizes, f"the top rung does not have {sizes} sizes")
+            expect([track["language"] for track in told["audio_tracks"]] == ["en", "de"], told["audio_tracks"])
             for player, kind in PLAYERS:
                 source, licence = told["manifests"][kind], ""
                 if "drm" in told:
                     source, licence = told["drm"]["hls_eme"] if player == "hlsjs" else source, told["drm"]["license_url"]
-                wanted.append({"name": f"{title.name} {player} {kind}", "url": f"{player}.html?restless=1&abr=0&src={quote(source)}&license={licence}"})
+                wanted.append({"name": f"{name} {player} {kind}", "url": f"{player}.html?restless=1&abr=0&src={quote(source)}&license={licence}"})
         reports = report_of(f"{base}/all.html#{quote(json.dumps(wanted))}")
     expect(len(reports) == 12, f"{len(reports)} have played")
     wrong = []
