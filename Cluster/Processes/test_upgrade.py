@@ -1,4 +1,5 @@
-"""Nodes of the last release are exchanged for this one's, one after the other, while clients write and a title plays.
+"""Nodes of the last release are exchanged for this one's, one after the other, while clients write, a title plays,
+and a subscriber and an editor use the services.
 
 Tools/test --upgrade builds that release from the repository's history, and names it in $MARQUEE_LAST_RELEASE.
 """
@@ -8,19 +9,22 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import backups
+import billing
 import harness
 import pytest
 import cluster as binaries
 import data_formats
 import releases
+import service_data
 import steady_inserts
 from cluster import address, cqlsh, expect, request, wait_until
 from test_accounts import ask, sign_up
 from titles import ffmpeg
+from upgrade_load import ServiceLoad
 
 ROWS, RATE = 45_000, 1_000
 NODES = 3
-# A release of level 3 leaves this row out of the view, and level 4 backfills it.
+# An empty value in a view's key.
 VIEW = """CREATE TABLE marquee.names (k int PRIMARY KEY, name text);
 CREATE MATERIALIZED VIEW marquee.by_name AS SELECT * FROM marquee.names
 WHERE k IS NOT NULL AND name IS NOT NULL PRIMARY KEY (name, k);
@@ -45,6 +49,15 @@ def play(token, stopped, done):
     return plays
 
 
+def use_services(services, stopped, done):
+    """Writes through one node and reads through another, so that each release meets the other's rows."""
+    while not done.is_set():
+        with stopped.lock:
+            nodes = [node for node in range(1, NODES + 1) if node != stopped.node]
+            services.step(nodes[services.steps % 2], nodes[1 - services.steps % 2])
+        done.wait(0.1)
+
+
 class Stopped:
     """The node that is being exchanged. A play that has begun at a node ends before that node stops."""
 
@@ -59,13 +72,16 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
     has_new_level = releases.of(new).level > releases.of(old).level
     everybody = list(range(1, NODES + 1))
     stopped, done = Stopped(), threading.Event()
-    with harness.running_cluster(directory, NODES, f"backup: {{target: {directory}/target}}\n") as cluster, ThreadPoolExecutor(2) as pool:
+    stopped_for_services = Stopped()
+    configuration = f"backup: {{target: {directory}/target}}\n{billing.CONFIGURATION}"
+    with harness.running_cluster(directory, NODES, configuration) as cluster, ThreadPoolExecutor(3) as pool:
         def operate(*words):
             return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
 
         def exchange(node, binary):
-            with stopped.lock:
-                stopped.node = node
+            for one in (stopped, stopped_for_services):
+                with one.lock:
+                    one.node = node
             cluster.stop(node)
             binaries.MARQUEE = binary
             cluster.start(node)
@@ -78,9 +94,20 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         data_formats.make_clip(directory / "film.mp4")
         operate("encode", directory / "film.mp4", "--video-id", "film", "--preset", "veryfast")
         token = sign_up(1, "ada@example.org")[1]["access_token"]
+        subscriber = billing.Customer(token)
+        subscriber.give_card()
+        subscriber.choose("premium")
+        service_data.publish_series(cluster, directory)
+        operate("encode", directory / "film.mp4", "--video-id", "sealed", "--preset", "veryfast", "--protection", "cbcs")
+        services = ServiceLoad(cluster, "sealed")
+        services.step(1, 2)
         options = steady_inserts.options("insert", rows=ROWS, rate=RATE, connections=2)
-        load = pool.submit(steady_inserts.insert, options, lambda count: None)
+        counts = []
+        load = pool.submit(steady_inserts.insert, options, counts.append)
+        # A client that is still connecting knows only the first node.
+        wait_until(lambda: any(counts), 60, "the load has begun")
         playing = pool.submit(play, token, stopped, done)
+        using = pool.submit(use_services, services, stopped_for_services, done)
         try:
             for node in everybody:
                 exchange(node, new)
@@ -97,6 +124,8 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
             done.set()
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
         plays = playing.result()
+        using.result()
+        services.expect_stored()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
         wait_until(lambda: "4711" in cqlsh(2, "-e", "SELECT k FROM marquee.by_name"), 60, "the view has its row")
         upgraded = time.time()
@@ -112,7 +141,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         for node in (*everybody, NODES + 1):
             found = steady_inserts.read(steady_inserts.options("read", rows=ROWS, addresses=[address(node)]))
             expect(found["right"] == ROWS, f"read through node {node}: {found}")
-        print(f"        {ROWS:,} rows and {plays} plays over 5 exchanges, the slowest write {report['slowest_ms']} ms", flush=True)
+        print(f"        {ROWS:,} rows, {plays} plays and {services.steps} uses of the services over 5 exchanges, the slowest write {report['slowest_ms']} ms", flush=True)
 
 
 def expect_refusal_of(old, cluster):
