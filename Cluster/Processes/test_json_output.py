@@ -201,6 +201,7 @@ def content(user, directory):
         user.check("track add film de cues.srt")["subtitle_tracks"] == user.check("track list film")["subtitle_tracks"]
     )
     assert not user.check("track remove film subtitles de")["subtitle_tracks"]
+    assert user.check("track restore film subtitles de")["removed_tracks"] == []
     assert user.check("convert film")["unchanged"] == ["film"]
     user.check("report film --output report.html")
     assert "<html" in (directory / "report.html").read_text()

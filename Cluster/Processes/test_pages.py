@@ -36,7 +36,7 @@ SELLER = "Łódź Σινεμά Кино 映画 영화 SA"
 # Problems that only staff and programs are told.
 NOT_FOR_VIEWERS = set("""artwork-kind catalog-file changes-gone digest disk-full exists experiment filters held-gone host idempotency-key image-damaged image-too-large
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
-offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
+offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks removed-tracks upload-there windows
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder totp-code totp-pause totp-required totp-unstarted
 title-deleted collections no-collection no-trailer edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists

@@ -90,6 +90,78 @@ def test_tracks_are_added_replaced_and_removed(directory):
         assert not playlists(title, 'LANGUAGE="de"')
 
 
+def languages(title):
+    encoding = settled(title).ask("GET", f"videos/{title.name}/encoding")
+    return [sorted({one["language"] for one in encoding[name]}) for name in ("audio_tracks", "subtitle_tracks")]
+
+
+def encode_command(cluster, source):
+    words = ["--video-id", "film", "--profile", "fixed_ladder", "--secret-file", cluster.directory / "token-secret"]
+    done = cluster.run("encode", source, *words)
+    said = " ".join((done.stdout + done.stderr).split())
+    return Title.of_job(cluster, "film", re.search(r"job (\S+); it", said)[1]), said
+
+
+def test_an_encode_keeps_removals_until_they_are_undone(directory):
+    master = directory / "film.mkv"
+    inputs = [*flashes(4, "64x36"), *beeps(4), "-i", subrip(directory / "cues.srt", "Hello")]
+    names = {"a:0": "fre", "a:1": "eng", "s:0": "fre", "s:1": "eng"}
+    tags = [word for stream, name in names.items() for word in (f"-metadata:s:{stream}", f"language={name}")]
+    streams = [word for number in (0, 1, 1, 2, 2) for word in ("-map", number)]
+    ffmpeg(*inputs, *streams, "-c:a", "flac", *tags, master)
+    subrip(directory / "film.de.srt", "Guten Tag")
+    tones(directory / "film.de.wav", 4)
+    with harness.running_cluster(directory, 1) as cluster:
+        load_schema()
+        assert languages(encode_command(cluster, master)[0]) == [["de", "en", "fr"]] * 2
+        for kind in ("audio", "subtitles"):
+            for language in ("fr", "de"):
+                assert f"removed: {kind} {language}" in track(cluster, "remove", "film", kind, language)
+        title, said = encode_command(cluster, master)
+        assert languages(title) == [["en"]] * 2 and not playlists(title, 'LANGUAGE="(?:fr|de)"')
+        assert "audio fr left out" in said and "film.de.srt: not used" in said and "film.de.wav: not used" in said
+        assert title.encoding()["audio_tracks"][0]["is_default"]
+        title.plays(100, 25, flashes=3)
+
+        assert "is not removed" in track(cluster, "restore", "film", "audio", "en")
+        track(cluster, "restore", "film", "audio", "fr")
+        track(cluster, "restore", "film", "subtitles", "de")
+        # A dub in place of the source's own track is an editor's decision too.
+        track(cluster, "add", "film", "en", directory / "film.de.wav")
+        title, _ = encode_command(cluster, master)
+        assert languages(title) == [["en", "fr"], ["de", "en"]]
+        assert tones_by_channel(playlists(title, 'TYPE=AUDIO.*LANGUAGE="en"')[0], 2) == [[300], [500]]
+
+
+def test_a_new_cut_is_held_while_it_has_the_old_cuts_tracks(directory):
+    def findings(title):
+        return [one["text"] for one in title.ended("held")["quality"]["remarks"] if one["verdict"] == "hold"]
+
+    subrip(directory / "film.en.srt", "The old cut")
+    tones(directory / "film.de.wav", 4)
+    with harness.running_cluster(directory, 1) as cluster:
+        load_schema()
+        old, _ = encode_command(cluster, film(directory, 4))
+        published = settled(old).encoding()["manifests"]["hls"].rsplit("/", 1)[1]
+
+        # The dub is new, but the same subtitles are beside the source.
+        tones(directory / "film.de.wav", 6)
+        (finding,) = findings(encode_command(cluster, film(directory, 6))[0])
+        assert finding.startswith("subtitles en may not fit the new cut")
+        assert "new cut is on hold" in operate(cluster, "jobs", "--json")
+
+        (directory / "film.de.wav").unlink()
+        subrip(directory / "film.en.srt", "The new cut")
+        new, _ = encode_command(cluster, directory / "film.mp4")
+        (finding,) = findings(new)
+        assert finding.startswith("dub de: would be lost")
+        assert old.encoding()["manifests"]["hls"].endswith(published)
+
+        track(cluster, "remove", "film", "audio", "en")
+        operate(cluster, "overrule", new.id, "--reason", "The dub follows")
+        assert languages(new) == [[], ["en"]] and cues(new, "en") == [("00:00.500", "The new cut")]
+
+
 @pytest.mark.slow
 def test_a_bad_dub_names_its_cause_and_changes_nothing(directory):
     (directory / "words.wav").write_text("No sound.\n" * 100)

@@ -28,8 +28,11 @@ extension Command {
           "FILE's extension tells subtitles from audio. TRACK is a language tag. For subtitles it may end in .forced or"
           + " .sdh, and for audio in .original, .commentary or .description.", addTrack),
       .remote(
-        ["track", "remove"], "Removes subtitles or an audio track from a published title.",
+        ["track", "remove"], "Removes subtitles or an audio track from a published title and its later encodes.",
         positions: ["ID", "TYPE", "TRACK"], notes: "TYPE is audio or subtitles.", removeTrack),
+      .remote(
+        ["track", "restore"], "Undoes the removal of a track, so that the title's next encode has it again.",
+        positions: ["ID", "TYPE", "TRACK"], notes: "TYPE is audio or subtitles.", restoreTrack),
     ]
   }
 
@@ -78,6 +81,19 @@ extension Command {
     }
   }
 
+  private static func restoreTrack(_ arguments: Arguments) throws -> CommandResult {
+    let track = try track(type: arguments.words[1], name: arguments.words[2])
+    return try withTracks(arguments) { tracks, _ in
+      let name = "\(track.type) \(track.name)"
+      guard try await tracks.removedTracks().contains(track) else {
+        throw CommandFailure("\(name) is not removed; see marquee track list \(tracks.videoID)")
+      }
+      try await tracks.undoRemoval(of: track)
+      tracks.watch.status.say("the next encode of \(tracks.videoID) has the \(name) of its source")
+      return nil
+    }
+  }
+
   /// Runs `change` on a published title, waits until viewers get its result, and lists the tracks.
   /// - Parameter change: returns the track that it has changed.
   private static func withTracks(
@@ -99,6 +115,8 @@ extension Command {
       }
       var lines = TextTable.lines(rows.map { [$0.track.type, $0.track.name, $0.details] })
       if lines.isEmpty { lines = ["\(id) has no audio and no subtitles"] }
+      let removed = try await tracks.removedTracks()
+      lines += removed.map { "removed: \($0.type) \($0.name)" }
       for change in pending {
         let words = "waiting to \(change.isRemoval ? "remove" : "add") \(change.type) \(change.track)"
         lines.append(words + (change.problem.map { ": \($0)" } ?? ""))
@@ -112,6 +130,7 @@ extension Command {
       let json = JSON.object([
         "audio_tracks": .array(title.audioTracks), "subtitle_tracks": .array(title.subtitleTracks),
         "changes": .array(pending.map(\.json)),
+        "removed_tracks": .array(removed.map { .object(["type": .string($0.type), "track": .string($0.name)]) }),
       ])
       return CommandResult(json, lines: lines)
     }
@@ -122,8 +141,7 @@ extension Command {
     var rows: [(track: TitleTrack, details: String)] = []
     for (type, items) in [("audio", title.audioTracks), ("subtitles", title.subtitleTracks)] {
       for item in items.map(ListedTrack.init(response:)) {
-        let kind = item.kind.map { "." + $0 } ?? ""
-        guard let track = TitleTrack(type: type, name: item.language + kind) else { continue }
+        guard let track = TitleTrack(type: type, item) else { continue }
         let format = item.format + (item.isDefault == true ? " (default)" : "")
         if rows.last?.track == track {
           rows[rows.count - 1].details += ", \(format)"

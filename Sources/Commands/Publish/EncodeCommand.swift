@@ -84,13 +84,15 @@ struct EncodeCommand {
       // The upload of the published encode may be about to be deleted, so this one gets another ID.
       let upload = try await source.upload(for: "\(videoID) \(published?.jobID?.description ?? "")", watch)
       let beside = filesBeside(status)
-      for file in beside?.subtitles ?? [] {
+      let removed = try await tracks.removedTracks()
+      for file in beside?.subtitles ?? [] where tracks.accepts(file.path, as: .subtitles(file.track), removed: removed)
+      {
         try await tracks.send(subtitles: file.path, as: file.track, isForNextEncode: true)
       }
       let job = try await source.createJob(wishes, after: upload, watch)
       status.say("job \(job.id); it continues if you exit; stop it with marquee job cancel")
       var dubs: [(job: String, path: String)] = []
-      for dub in beside?.dubs ?? [] {
+      for dub in beside?.dubs ?? [] where tracks.accepts(dub.path, as: .audio(dub.track), removed: removed) {
         let file = JobSource(dub.path, isInPlace: source.location == .sharedFolder)
         dubs.append((try await tracks.start(dub: file, as: dub.track, priority: wishes.priority), dub.path))
       }

@@ -64,7 +64,7 @@ struct EncodeWatch {
     if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
     if state == "held" {
       throw CommandFailure(
-        "\(path) was encoded, but QC put it on hold. Upload a better source, or publish this one with\n"
+        "\(path) was encoded, but QC put it on hold. Correct what it has found, or publish this encode with\n"
           + "  marquee overrule \(job.id) --reason TEXT", status: APIClient.finalStatus)
     }
     if state == "published" { return true }

@@ -213,9 +213,12 @@ final class LibraryImport {
         return report(video.path, "its encode failed: \(job.reason ?? ""); retry with --replace")
       }
     }
+    let tracks = TitleTracks(videoID: id, watch: EncodeWatch(client: client, world: world, status: status))
+    let removed = video.subtitles.isEmpty ? [] : try await tracks.removedTracks()
     for subtitles in video.subtitles {
       let track = subtitles.track
       let file = subtitles.path
+      guard tracks.accepts(file, as: .subtitles(track), removed: removed) else { continue }
       try await reporting(file) {
         if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
         let route = "/api/v1/videos/\(id)/subtitles/\(track.name)?publish=next_encode"

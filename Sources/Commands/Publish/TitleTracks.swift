@@ -55,6 +55,31 @@ struct TitleTracks {
       FetchRequest(.delete, url, headers: client.headers(world)), track.name, world: world)
   }
 
+  func undoRemoval(of track: TitleTrack) async throws {
+    let url = client.url("\(route)/removed-tracks/\(track.type)/\(track.name)")
+    _ = try await client.sendRetrying(
+      FetchRequest(.delete, url, headers: client.headers(world)), track.name, world: world)
+  }
+
+  func removedTracks() async throws -> [TitleTrack] {
+    do {
+      let request = FetchRequest(.get, client.url("\(route)/removed-tracks"), headers: client.headers(world))
+      let answer = try await client.sendRetrying(request, "the removed tracks", world: world)
+      return APIList<RemovedTrack>(response: answer).items.compactMap { TitleTrack(type: $0.type, name: $0.track) }
+    } catch let failure as CommandFailure where failure.problem == "not-found" {
+      // A node of an earlier release keeps no removals.
+      return []
+    }
+  }
+
+  /// Whether a file beside the source is to be added. If not, the editor is told why.
+  func accepts(_ path: String, as track: TitleTrack, removed: [TitleTrack]) -> Bool {
+    guard removed.contains(track) else { return true }
+    let name = "\(track.type) \(track.name)"
+    watch.status.say("\(path): not used, because an editor removed \(name); see marquee track restore")
+    return false
+  }
+
   /// The subtitles that the title's next encode will have, besides those of its source.
   func uploadedSubtitles() async throws -> [TitleTrack] {
     let answer = try await client.get("\(route)/subtitles", "the subtitles", world: world)

@@ -38,7 +38,10 @@ final class Assembler {
     var audios: [WrittenTrack] = []
     for number in plan.audio.indices { audios.append(try await packager.audio(number)) }
     attempt.advance(to: job.hasTrackTasks ? 10 : 60)
-    remarks += try await audios.flatMap(\.remarks) + OutputAnalyser(packager).videoInspection().remarks
+    let removed = try await attempt.retrying { try await context.removedTracks(of: job.videoID) }
+    let keptAudio = audios.indices.filter { !removed.contains(.audio(plan.audio[$0].source.trackName)) }
+    remarks += keptAudio.flatMap { audios[$0].remarks }
+    remarks += try await OutputAnalyser(packager).videoInspection().remarks
     let images = try await OutputAnalyser(packager).images()
     let thumbnails = try await publishThumbnails(images, of: packager.title(videos, []))
     let publisher = try await TrackPublisher(packager)
@@ -46,15 +49,19 @@ final class Assembler {
     for number in published {
       videos[number] = try await publisher.publish(videos[number], by: Stage(.packaging, number))
     }
-    for number in audios.indices {
+    for number in keptAudio {
       audios[number] = try await publisher.publish(audios[number], by: Stage(.audio, number))
     }
     var title = packager.title(videos, audios)
     title.videos = published.map { title.videos[$0] }
     if let encryption = publisher.encryption { title.keySignals = encryption.signals }
     let uploaded = try await publishUploadedSubtitles()
-    title.subtitles = try await uploaded + publishEmbeddedSubtitles(except: Set(uploaded.map(\.track)))
-    remarks += try await findingsOnNewCut(title, uploaded: uploaded.map(\.track))
+    let notEmbedded = uploaded.map { TitleTrack.subtitles($0.track) } + removed
+    title.subtitles = try await uploaded + publishEmbeddedSubtitles(except: notEmbedded)
+    leaveOut(removed, of: &title)
+    remarks += try await attempt.retrying { [title] in
+      try await NewCut(title, of: attempt)?.findings(recipe: plan.recipe) ?? []
+    }
     var publication = publication(title)
     let manifests = try await writer.writeManifests(of: title)
     let (report, documents) = try await publishReport(thumbnails.layout, sheets: images.sheets)
@@ -62,12 +69,23 @@ final class Assembler {
     publication.uploadedSubtitles = uploaded.map(\.track)
     publication.trickPlayPath = thumbnails.files.last?.name
     let texts = title.subtitles.compactMap { PublishedFile(name: $0.name) }
-    let tracks = published.map { videos[$0] } + audios
+    let tracks = published.map { videos[$0] } + keptAudio.map { audios[$0] }
     publication.holders = try await publisher.spread(
       thumbnails.files + documents + tracks.map(\.file) + texts + manifests.files)
     if job.hasTrackTasks { sometimes("long title assembled") }
     await handOver(still: images.still)
     return publication
+  }
+
+  /// Takes the removed audio out, and names each track of the source that is left out.
+  private func leaveOut(_ removed: [TitleTrack], of title: inout PublishedTitle) {
+    let own =
+      plan.audio.map { TitleTrack.audio($0.source.trackName) } + plan.source.subtitles.map { .subtitles($0.track) }
+    for track in removed where own.contains(track) {
+      if case .audio(let name) = track { title.setAudio(name, to: []) }
+      remarks.append(track.removalFinding)
+    }
+    if title.audios.isEmpty, !plan.audio.isEmpty { remarks.append(.noAudio) }
   }
 
   // MARK: Subtitles
@@ -83,12 +101,13 @@ final class Assembler {
     return published
   }
 
-  private func publishEmbeddedSubtitles(except replaced: Set<SubtitleTrack>) async throws -> [PublishedSubtitles] {
+  private func publishEmbeddedSubtitles(except others: [TitleTrack]) async throws -> [PublishedSubtitles] {
     var published: [PublishedSubtitles] = []
-    guard plan.source.subtitles.contains(where: { !replaced.contains($0.track) }) else { return published }
+    guard plan.source.subtitles.contains(where: { !others.contains(.subtitles($0.track)) }) else { return published }
     let embedded = try await SubtitleExtractor(attempt: attempt, plan: plan).subtitles()
     remarks += embedded.findings.remarks
-    for (source, found) in zip(plan.source.subtitles, embedded.tracks) where !replaced.contains(source.track) {
+    for (source, found) in zip(plan.source.subtitles, embedded.tracks) where !others.contains(.subtitles(source.track))
+    {
       remarks += found.findings.remarks
       guard let file = found.file.value else { continue }
       let path = try await attempt.results.path(of: file, by: Stage(.subtitles))
@@ -105,18 +124,6 @@ final class Assembler {
     remarks += aligned.remarks(about: track)
     let file = try await writer.write(aligned.webVTT, PublishedFile.subtitlesType)
     return PublishedSubtitles(name: file.name, track: track)
-  }
-
-  private func findingsOnNewCut(_ title: PublishedTitle, uploaded: [SubtitleTrack]) async throws -> [Remark] {
-    let id = job.videoID
-    let old = try await attempt.retrying { try await context.session.read(EncodeTable.read(.languages, of: id)) }
-    guard let old, let length = try old.durationMilliseconds,
-      let cut = NewCut(oldMilliseconds: length, newMilliseconds: title.durationMicroseconds / 1000)
-    else { return [] }
-    let languages = try old.subtitleTracks.compactMap { $0["language"]?.string }
-    let seriesID = context.shelf.series(of: id)
-    let markers = context.shelf[seriesID ?? id]?.card?.title.markers(of: seriesID == nil ? nil : id)
-    return cut.findings(subtitles: uploaded.filter { languages.contains($0.language) }, markers: markers ?? [])
   }
 
   // MARK: Images

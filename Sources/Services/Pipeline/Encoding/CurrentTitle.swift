@@ -4,6 +4,7 @@ import Base
 import Media
 import MediaStore
 import Sessions
+import Subtitles
 import Titles
 import World
 
@@ -40,6 +41,17 @@ struct CurrentTitle {
     return error is FileStoreFailure ? "no live node has the title's files" : "\(error)"
   }
 
+  /// Uploaded subtitles as this encode publishes them.
+  func aligned(_ stored: String, on workers: any Workers) async throws -> AlignedSubtitles {
+    let timecode = Int(try row.report?["timecode_ms"]?.integer ?? 0)
+    let length = Int(title.durationMicroseconds / 1000)
+    return try await workers.run { AlignedSubtitles(stored, timecode: timecode, length: length) }
+  }
+
+  var encryptionName: String { Self.encryptionName(protection, drmSystems) }
+
   /// The same for titles whose tracks are encrypted alike.
-  var encryptionName: String { ([protection?.rawValue ?? "none"] + drmSystems.map(\.rawValue)).joined(separator: " ") }
+  static func encryptionName(_ protection: Recipe.Protection?, _ systems: [DRMSystem]) -> String {
+    ([protection?.rawValue ?? "none"] + systems.map(\.rawValue)).joined(separator: " ")
+  }
 }

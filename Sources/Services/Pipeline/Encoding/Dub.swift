@@ -17,12 +17,12 @@ struct Dub: Sendable {
 
   var files: [PublishedFile] { tracks.compactMap { PublishedFile(name: $0.file) } }
 
-  /// Why it cannot be a track of this encode; nil if it can.
-  func misfit(with current: CurrentTitle) -> String? {
-    if abs(current.title.durationMicroseconds - durationMicroseconds) > Self.lengthSlack {
-      return "it was made for an encode of another length"
-    }
-    return current.encryptionName == encryptionName ? nil : "it was made for an encode with other encryption"
+  func hasLength(microseconds: Int64) -> Bool { abs(microseconds - durationMicroseconds) <= Self.lengthSlack }
+
+  /// Why it cannot be a track of such an encode; nil if it can.
+  func misfit(microseconds: Int64, encryptionName: String) -> String? {
+    guard hasLength(microseconds: microseconds) else { return "it was made for an encode of another length" }
+    return encryptionName == self.encryptionName ? nil : "it was made for an encode with other encryption"
   }
 }
 

@@ -64,11 +64,17 @@ final class EncodingContext {
       guard trackChanges.isEnabled else { return }
       try await trackChanges.queueAudio(of: title)
       try await subtitles.queueLateTracks(of: title)
+      try await trackChanges.queueRemovals(of: title, uploaded: try await subtitles.tracks(of: title.videoID))
     }
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
     pieces = Pieces(world: world, others: files.others, copies: copies, store: store, root: options.paths.pieces)
+  }
+
+  /// The audio and subtitles that a title's encodes leave out.
+  func removedTracks(of videoID: String) async throws(QueryFailure) -> [TitleTrack] {
+    try await trackChanges.removedTracks(of: videoID, uploaded: try await subtitles.tracks(of: videoID))
   }
 
   /// - Throws: `level` unless the cluster has reached it.

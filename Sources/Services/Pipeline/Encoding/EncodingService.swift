@@ -112,6 +112,7 @@ public final class EncodingService: Service {
   public func removeEncode(of videoID: String) async throws {
     _ = try await context.session.execute([
       EncodeTable.delete(videoID), SubtitleFiles.deleteAll(of: videoID), TrackChanges.deleteDubs(of: videoID),
+      TrackRemovals.deleteAll(of: videoID),
     ])
     if context.detectionQueue.isEnabled { _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID)) }
   }

@@ -214,6 +214,12 @@ final class JobStore {
     for shard in [Self.shard(of: job), Self.urgentShard] { await jobTrimmer.noteRemovals(from: [.int(shard)]) }
   }
 
+  /// The jobs of dubs that are meant for the encode of this job.
+  func dubs(waitingFor job: JobRecord) async throws(QueryFailure) -> [JobRecord] {
+    let open = try await allOpenJobs(isExact: false) ?? []
+    return open.filter { $0.videoID == job.videoID && $0.recipe.dub != nil && $0.createdAt > job.createdAt }
+  }
+
   func steer(_ job: UUID, isPaused: Bool) async throws(QueryFailure) {
     try await set("paused", of: job, to: .boolean(isPaused))
   }

@@ -142,11 +142,12 @@ final class SubtitleFiles {
       Route(
         .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a subtitle track.",
         answers: [
-          (204, "Removed, and queued for removal from the published title."),
-          (400, "The video ID or the track name is invalid."),
+          (204, "Removed, and queued for removal from the published title. Later encodes leave it out."),
+          (400, "The video ID or the track name is invalid."), (409, "The title has too many removed tracks."),
         ]
       ) { request in
         let (id, track) = try Self.named(by: request)
+        try await self.changes.removals.recordWithinLimit(.subtitles(track), of: id)
         let deletion = SimpleStatement("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
         try await self.changes.write(deletion, isRemoval: true, .subtitles(track), of: id)
         return WebResponse(204)

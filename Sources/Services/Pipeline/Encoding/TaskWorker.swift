@@ -140,6 +140,14 @@ final class TaskWorker {
     }
   }
 
+  /// A dub for a held cut would otherwise be published with the old one.
+  private func failDubs(waitingFor job: JobRecord, whichHolds held: Publication) async throws(QueryFailure) {
+    let published = try await context.session.read(EncodeTable.read(.length, of: job.videoID))?.durationMilliseconds
+    guard !job.recipe.isQuick, let published, published != held.durationMilliseconds else { return }
+    let failure = MediaFailure(.dub, "the title's new cut is on hold; add the dub again once that is published")
+    for dub in try await store.dubs(waitingFor: job) { try await scheduler.fail(dub.lastTask.id, failure) }
+  }
+
   private func settleOnce(
     _ attempt: Attempt, _ result: Result<Outcome?, MediaFailure>
   ) async throws(QueryFailure) {
@@ -153,6 +161,7 @@ final class TaskWorker {
     case .success(.result(let result)):
       try await store.finish(task, attempt: job.tasks[task.number].attempt?.number ?? 0, with: result)
     case .success(.title(let publication)) where publication.isHeld:
+      try await failDubs(waitingFor: job, whichHolds: publication)
       try await store.hold(publication, task)
       logger.warning("encode held by QC", ["job": job.id.description, "video": job.videoID])
       await uploads.remove(usedBy: job)

@@ -28,6 +28,7 @@ final class TrackChanges {
   /// Longer than an encode may be held.
   private static let removalSeconds = 45 * 86_400
 
+  var removals: TrackRemovals { TrackRemovals(session: session) }
   private let session: AvailableSession
   private let exactSession: Session
   private let trimmer: QueueTrimmer
@@ -75,6 +76,14 @@ final class TrackChanges {
     }
   }
 
+  /// Queues the removals that came after an encode was assembled.
+  func queueRemovals(of title: Publication, uploaded: [SubtitleTrack]) async throws(QueryFailure) {
+    let tracks = TitleTrack.listed(audio: title.audioTracks.array ?? [], subtitles: title.subtitleTracks.array ?? [])
+    for track in try await removedTracks(of: title.videoID, uploaded: uploaded) where tracks.contains(track) {
+      try await queue(track, of: title.videoID, contentAt: nil)
+    }
+  }
+
   /// The first title after this one that has changes.
   func title(after last: String) async throws(QueryFailure) -> String? {
     try await session.execute(
@@ -119,16 +128,56 @@ final class TrackChanges {
       SimpleStatement("\(text) WHERE \(Self.row)", values + key), timestampMicroseconds: change.queuedAt)
   }
 
+  // MARK: Removals
+
+  /// The tracks that an editor has removed, and not added again.
+  /// - Parameter uploaded: the title's uploaded subtitles.
+  func removedTracks(of videoID: String, uploaded: [SubtitleTrack]) async throws(QueryFailure) -> [TitleTrack] {
+    var tracks = try await removals.recorded(of: videoID)
+    tracks.removeAll(where: uploaded.map(TitleTrack.subtitles).contains)
+    guard isEnabled else { return tracks }
+    for row in try await session.execute("SELECT track, dub FROM marquee.dubs WHERE video_id = ?", [.text(videoID)]) {
+      guard let track = TitleTrack(type: "audio", name: try row.required("track")) else { continue }
+      tracks.removeAll { $0 == track }
+      // An empty dub is the only record of a removal that release 0.5.0 has made.
+      if try (row.required("dub") as Blob).bytes.isEmpty { tracks.append(track) }
+    }
+    return tracks
+  }
+
+  /// Later encodes have the source's track again.
+  func undoRemoval(of track: TitleTrack, of videoID: String) async throws {
+    if case .audio(let name) = track, let stored = try await audio(name, of: videoID), stored.dub == nil {
+      let deletion = SimpleStatement(
+        "DELETE FROM marquee.dubs WHERE video_id = ? AND track = ?", [.text(videoID), .text(name.name)])
+      // A dub that is being added stays.
+      _ = try await session.execute(deletion, timestampMicroseconds: stored.writtenAt)
+    }
+    try await removals.forget(track, of: videoID)
+  }
+
   // MARK: Dubs
 
   /// It is dated at its job's start, so it does not undo a removal that came during the job.
   func put(_ dub: Dub, as name: AudioTrackName, of videoID: String, byJob jobID: UUID) async throws(QueryFailure) {
+    let replacesSource = try await isFromSource(name, of: videoID)
     let content = SimpleStatement(Self.insertDub, [.text(videoID), .text(name.name), .blob(dub.encoded)])
     _ = try await session.execute(content, timestampMicroseconds: jobID.jobBeganMicroseconds)
+    if replacesSource { try await removals.record(.audio(name), of: videoID) }
     try await queue(.audio(name), of: videoID, contentAt: jobID.jobBeganMicroseconds)
   }
 
-  func removeAudio(_ name: AudioTrackName, of videoID: String) async throws(QueryFailure) {
+  /// Whether the published title has such a track, and it is no dub.
+  private func isFromSource(_ name: AudioTrackName, of videoID: String) async throws(QueryFailure) -> Bool {
+    let audio = try await session.read(EncodeTable.read(.languages, of: videoID))?.audioTracks ?? []
+    guard TitleTrack.listed(audio: audio, subtitles: []).contains(.audio(name)) else { return false }
+    return try await session.execute(
+      "SELECT track FROM marquee.dubs WHERE video_id = ? AND track = ?", [.text(videoID), .text(name.name)]
+    ).first == nil
+  }
+
+  func removeAudio(_ name: AudioTrackName, of videoID: String) async throws {
+    try await removals.recordWithinLimit(.audio(name), of: videoID)
     let removal = SimpleStatement(
       "\(Self.insertDub) USING TTL \(Self.removalSeconds)", [.text(videoID), .text(name.name), .blob([])])
     try await write(removal, isRemoval: true, .audio(name), of: videoID)
@@ -182,6 +231,7 @@ final class TrackChanges {
       """
       (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track))
       """),
+    TrackRemovals.table,
   ]
 }
 

@@ -91,7 +91,9 @@ final class TrackUpdater {
         return false
       }
       if let dub {
-        remarks = try await add(dub, as: name, writtenAt: writtenAt, to: &draft)
+        let replacesSource = try await changes.removals.recorded(of: change.videoID).contains(change.track)
+        let jobBegan = try draft.current.row.jobID?.jobBeganMicroseconds ?? 0
+        remarks = try await add(dub, as: name, yieldsToSource: writtenAt < jobBegan && !replacesSource, to: &draft)
       } else {
         draft.title.setAudio(name, to: [])
       }
@@ -101,33 +103,34 @@ final class TrackUpdater {
   }
 
   private func add(_ text: String, as track: SubtitleTrack, to draft: inout Draft) async throws -> [Remark] {
-    let timecode = Int(try draft.current.row.report?["timecode_ms"]?.integer ?? 0)
-    let length = Int(draft.title.durationMicroseconds / 1000)
-    let aligned = try await world.workers.run { AlignedSubtitles(text, timecode: timecode, length: length) }
+    let aligned = try await draft.current.aligned(text, on: world.workers)
     let file = try await writer.write(aligned.webVTT, PublishedFile.subtitlesType)
     draft.title.setSubtitles(track, to: file.name)
     draft.files.append(file)
     return aligned.remarks(about: track)
   }
 
-  private func add(_ dub: Dub, as name: AudioTrackName, writtenAt: Int64, to draft: inout Draft) async throws
+  private func add(_ dub: Dub, as name: AudioTrackName, yieldsToSource: Bool, to draft: inout Draft) async throws
     -> [Remark]
   {
     func leftOut(_ verdict: Verdict, _ reason: String) -> [Remark] {
       [Remark(.leftOut, verdict, "\(TitleTrack.audio(name).findingPrefix)left out, because \(reason)")]
     }
-    let jobBegan = try draft.current.row.jobID?.jobBeganMicroseconds ?? 0
     let namesake = draft.title.audios.first { $0.plan.source.trackName == name }
-    if let namesake, namesake.name != dub.files.first?.name, writtenAt < jobBegan {
+    if let namesake, namesake.name != dub.files.first?.name, yieldsToSource {
       return leftOut(.pass, "the newer source has that track")
     }
-    if let misfit = dub.misfit(with: draft.current) { return leftOut(.look, misfit + "; add it again") }
+    let length = draft.title.durationMicroseconds
+    if let misfit = dub.misfit(microseconds: length, encryptionName: draft.current.encryptionName) {
+      return leftOut(.look, misfit + "; add it again")
+    }
     do {
       for file in dub.files { try await context.files.mend(file) }
     } catch FileStoreFailure.missing where context.directory.members().allSatisfy(\.isLive) {
       return leftOut(.look, "its files are gone; add it again")
     }
     draft.title.setAudio(name, to: dub.tracks.published(as: name))
+    draft.quality.replaceFindings(startingWith: TitleTrack.audio(name).removalFinding.text, with: [])
     draft.files += dub.files
     return dub.remarks
   }

@@ -29,11 +29,13 @@ export class Tracks {
     this.videoID = videoID
     this.onChange = onChange
     this.uploaded = new Feed(() => `${this.#route}/subtitles`, 30)
+    this.removed = new Feed(() => `${this.#route}/removed-tracks`, 30)
     this.pending = new Feed(() => `${this.#route}/track-changes`, 2)
     this.element = section("Audio and subtitles", this.#list, h(".actions",
       fileButton("Add subtitles", {accept: SUBTITLE_FILES}, ([file]) => this.#addSubtitles(file)),
       fileButton("Add a dub", {}, ([file]) => this.#addDub(file))))
     this.uploaded.run(signal, () => this.#draw())
+    this.removed.run(signal, () => this.#draw())
     this.pending.run(signal, () => {
       const hasPending = this.pending.value?.changes.length > 0
       if (this.#hadPending && !hasPending) this.#changed()
@@ -54,6 +56,7 @@ export class Tracks {
 
   refresh() {
     this.uploaded.refresh()
+    this.removed.refresh()
     this.pending.refresh()
   }
 
@@ -77,6 +80,8 @@ export class Tracks {
     const published = this.#encoding?.subtitle_tracks.map(name) ?? []
     /** @type {Json[]} */
     const changes = this.pending.value?.changes ?? []
+    /** @type {Json[]} */
+    const removed = this.removed.value?.tracks ?? []
     /** @param {string} track */
     const formats = track => audio.filter(one => name(one) === track).map(one => one.format).join(", ")
     /** @param {string} track */
@@ -85,7 +90,8 @@ export class Tracks {
     const subtitles = new Set([...published, ...this.uploaded.value?.tracks ?? []])
     patch(this.#list, h(".stack", h("p.alert", {role: "status"}, (this.uploaded.failure ?? this.pending.failure)?.message),
       h("ul.lines", [...new Set(audio.map(name))].map(track => this.#line("audio", track, formats(track))),
-        [...subtitles].map(track => this.#line("subtitles", track, state(track)))),
+        [...subtitles].map(track => this.#line("subtitles", track, state(track))),
+        removed.map(({type, track}) => this.#removedLine(type, track))),
       changes.map(({type, track, is_removal, problem}) => h(problem ? "p.alert" : "p",
         `${is_removal ? "Removing" : "Publishing"} ${type} ${track}`, problem ? `: ${problem}` : "…")),
       this.#transfers.filter(transfer => transfer.state !== "done").map(({file, sentBytes, problem}) =>
@@ -96,10 +102,20 @@ export class Tracks {
   /** @param {string} type @param {string} track @param {string} details */
   #line(type, track, details) {
     const words = `${type} ${track}`
-    const remove = () => prompt(`Remove the ${words}`, h("p", "New playbacks will not have it."), "Remove the track",
+    const effect = h("p", "New playbacks and later encodes will not have it.")
+    const remove = () => prompt(`Remove the ${words}`, effect, "Remove the track",
       () => ask("DELETE", `${this.#route}/${type}/${track}`).then(() => this.#queued()), {isDanger: true})
     return h("li", h("span.text", `${type === "audio" ? "Audio" : "Subtitles"} ${track}`, details && `: ${details}`),
       button("Remove", words, remove))
+  }
+
+  /** @param {string} type @param {string} track */
+  #removedLine(type, track) {
+    const words = `${type} ${track}`
+    const effect = h("p", "The next encode will have it, if its source does.")
+    const restore = () => prompt(`Restore the ${words}`, effect, "Restore the track",
+      () => ask("DELETE", `${this.#route}/removed-tracks/${type}/${track}`).then(() => this.refresh()))
+    return h("li", h("span.text", `Removed: ${words}`), button("Restore", words, restore))
   }
 
   /** @param {File} file */

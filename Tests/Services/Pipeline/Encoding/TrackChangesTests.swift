@@ -2,6 +2,7 @@
 
 import Base
 import Media
+import TestWeb
 import Testing
 import Titles
 
@@ -65,6 +66,52 @@ import Titles
     let french = try #require(SubtitleTrack(name: "fr"))
     try publish("held.mpd", job: job, uploaded: [french])
     #expect(try pending().map(\.track) == [.audio(german), .subtitles(french)])
+  }
+
+  private func removed() throws -> [TitleTrack] {
+    try bed.run { try await bed.service.context.removedTracks(of: "film") }
+  }
+
+  @Test func aRemovalOutlastsItsJobsUntilItIsUndone() throws {
+    let french = ["video_id": "film", "type": "subtitles", "track": "fr"]
+    #expect(try bed.ask("removeSubtitles", parameters: french).status == 204)
+    try bed.run { try await changes.removeAudio(german, of: "film") }
+    bed.clock.advance(.seconds(100 * 86_400))
+    #expect(try removed().map(\.name) == ["de", "fr"])
+    #expect(try bed.ask("restoreTrack", parameters: french).status == 204)
+    #expect(
+      try bed.ask("restoreTrack", parameters: ["video_id": "film", "type": "video", "track": "fr"]).status == 400)
+    #expect(try removed() == [.audio(german)])
+    try addDub()
+    #expect(try removed().isEmpty)
+  }
+
+  @Test func anEncodeThatWasAssembledBeforeARemovalLosesTheTrack() throws {
+    var title = Publication(
+      videoID: "film", title: nil, jobID: bed.newID, attemptID: bed.newID, segmentMilliseconds: 2000,
+      durationMilliseconds: 9000)
+    title.subtitleTracks = .array(["en", "fr"].map { .object(["language": $0, "format": "webvtt", "kind": "full"]) })
+    #expect(try bed.ask("removeSubtitles", parameters: ["video_id": "film", "track": "fr"]).status == 204)
+    for change in try pending() { try bed.run { try await changes.finish(change) } }
+    bed.clock.advance(.seconds(1))
+    try bed.run { [title] in try await bed.service.context.store.publish(title, TaskID(job: title.jobID, number: 0)) }
+    #expect(try pending().map(\.track.name) == ["fr"])
+    #expect(try pending().map(\.contentAt) == [nil])
+  }
+
+  @Test func removalsAreLimitedAndGoWithTheirTitle() throws {
+    func remove(_ number: Int) throws -> Int {
+      try bed.ask("removeSubtitles", parameters: ["video_id": "film", "track": "en-\(100 + number)"]).status
+    }
+    for number in 0..<TrackRemovals.maxPerTitle {
+      let track = try #require(TitleTrack(type: "subtitles", name: "en-\(100 + number)"))
+      try bed.run { try await changes.removals.record(track, of: "film") }
+    }
+    #expect(try remove(TrackRemovals.maxPerTitle) == 409)
+    #expect(try remove(0) == 204)
+    bed.clock.advance(.seconds(1))
+    try bed.run { try await bed.service.removeEncode(of: "film") }
+    #expect(try removed().isEmpty)
   }
 
   @Test func nothingIsQueuedBelowFeatureLevel4() throws {
