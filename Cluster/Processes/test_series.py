@@ -8,7 +8,7 @@ import library
 import pytest
 from account_client import ask
 from api_calls import operate, report
-from cluster import load_schemas, wait_until
+from cluster import StepFailed, load_schemas, wait_until
 from harness import running_cluster
 from pages import plays, sign_in, video
 from production import PASSWORD, SITE, Viewer, api, clip, production, trusting_browser
@@ -57,8 +57,10 @@ def test_a_season_is_released_recut_and_deleted_from_the_command_line(directory)
 
         assert "new cut" not in encode(2)
         operate(cluster, "track", "add", "t1", "en", directory / "en.srt")
-        findings = " ".join(encode(4).split())
-        assert "subtitles en may not fit the new cut" in findings
+        with pytest.raises(StepFailed, match="QC put it on hold") as held:
+            encode(4)
+        findings = " ".join(str(held.value).split())
+        assert "hold subtitles en may not fit the new cut" in findings
         assert "intro marker at 0:00:00 may not fit" in findings
 
         assert operate(cluster, "title", "delete", "t3") == operate(cluster, "title", "delete", "t3")
