@@ -1,17 +1,22 @@
 """Local snapshots on a real cluster: restoring tables, the snapshots before DROP and TRUNCATE, damage, and erasure."""
 
+import os
 import random
 import string
+import subprocess
+import time
+from contextlib import contextmanager
 
-from bulk_data import write_rows
+import backups
+from bulk_data import disk_bytes, write_rows
 from cassandra import ConsistencyLevel
 from cluster import address, load_schemas, wait_until
-from harness import running_cluster
+from harness import Skipped, running_cluster
 from maintenance import NODES, RF1_KEYSPACE, admin, admin_options, start, stop, total
 from strict_load import KEYSPACE, session
 from test_accounts import PASSWORD, ask, sign_up
 
-CONFIGURATION = "snapshots: {auto_snapshot: true, max_count: 3}\n"
+CONFIGURATION = "snapshots: {max_count: 3}\n"
 ROWS = 200
 
 
@@ -160,3 +165,85 @@ def erasing(cluster, opened):
     assert [folder(cluster, node, "first").exists() for node in NODES] == [True, False, True]
     assert admin(cluster, "snapshot clear --all")["exclusive_bytes"] > 0
     assert not any(any(folder(cluster, node).iterdir()) for node in NODES)
+
+
+def test_only_a_clients_drops_keep_snapshots_and_the_newest_stay(directory):
+    for name in ("first", "second"):
+        (directory / name).mkdir()
+    with running_cluster(directory / "first", 1, CONFIGURATION) as cluster, session() as opened:
+        opened.execute(KEYSPACE % 1)
+        opened.execute("CREATE TABLE t.scratch (k int PRIMARY KEY) WITH allow_auto_snapshot = false")
+        opened.execute("DROP TABLE t.scratch")
+        opened.execute("CREATE TABLE t.a (k int PRIMARY KEY)")
+        assert names(cluster) == []
+        for k in range(5):
+            opened.execute(f"INSERT INTO t.a (k) VALUES ({k})")
+            opened.execute("TRUNCATE t.a")
+        opened.execute("INSERT INTO t.a (k) VALUES (9)")
+
+        def kept():
+            parts = admin(cluster, "snapshot list")["snapshots"]
+            assert all(part["expires_ms"] <= (time.time() + 86_400) * 1000 for part in parts)
+            return [part["name"] for part in parts]
+
+        wait_until(lambda: "more automatic snapshots" in cluster.log_tail(1) and len(kept()) == 3, 30, "3 stay")
+        time.sleep(1)
+        for k, name in enumerate(kept(), 2):
+            admin(cluster, f"snapshot restore {name} t.a --as copy_{k}")
+            assert list(opened.execute(f"SELECT k FROM t.copy_{k}")) == [(k,)]
+        backups.run(cluster, "create", "--to", directory / "target")
+    with running_cluster(directory / "second") as cluster:
+        backups.run(cluster, "restore", "--from", directory / "target")
+        assert names(cluster) == []
+
+
+@contextmanager
+def small_disk(path, mebibytes):
+    path.mkdir(parents=True)
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={mebibytes}m", "tmpfs", path]).returncode != 0:
+        raise Skipped("mounting a tmpfs is not allowed here")
+    try:
+        yield path
+    finally:
+        subprocess.run(["umount", "-l", path], check=False)
+
+
+def test_automatic_snapshots_give_way_to_a_filling_disk(directory):
+    table_bytes = 30 << 20
+
+    def fill_table(name):
+        opened.execute(f"CREATE TABLE t.{name} (k int PRIMARY KEY, v blob)")
+        values = ((k, os.urandom(40 << 10)) for k in range(table_bytes // (40 << 10)))
+        write_rows(opened, f"INSERT INTO t.{name} (k, v) VALUES (?, ?)", values, batch_rows=1)
+
+    def leave_free(mebibytes):
+        ballast.unlink(missing_ok=True)
+        space = os.statvfs(data)
+        with ballast.open("wb") as file:
+            os.posix_fallocate(file.fileno(), 0, space.f_bavail * space.f_frsize - (mebibytes << 20))
+
+    def wait_for_space():
+        wait_until(lambda: disk_bytes(cluster, 1) - ballast.stat().st_size < table_bytes / 2, 60, "the space is free")
+
+    with (
+        small_disk(directory / "cluster/node-1/data", 200) as data,
+        running_cluster(directory, 1, "memory: {write_buffer_mib: 1}\n") as cluster,
+        session() as opened,
+    ):
+        ballast = data / "ballast"
+        opened.execute(KEYSPACE % 1)
+        admin(cluster, "snapshot take --name own")
+        fill_table("a")
+        opened.execute("DROP TABLE t.a")
+        wait_until(lambda: len(names(cluster)) == 2, 30, "the table has a snapshot")
+        leave_free(20)
+        wait_until(lambda: names(cluster) == ["own"], 30, "only the operator's snapshot stays")
+        wait_for_space()
+
+        ballast.unlink()
+        fill_table("b")
+        leave_free(16)
+        opened.execute("TRUNCATE t.b")
+        wait_for_space()
+        assert names(cluster) == ["own"]
+        assert total(cluster, "auto_snapshot_failures_total", [1]) == 1

@@ -305,8 +305,8 @@ recovery:
 # Local snapshots, in the folder snapshots of data_directory.
 snapshots:
   # If true, the node takes a snapshot before DROP TABLE, DROP KEYSPACE and TRUNCATE.
-  auto_snapshot: false
-  # An automatic snapshot is removed after this many seconds.
+  auto_snapshot: true
+  # An automatic snapshot is removed after this many seconds, or when the disk fills up.
   auto_snapshot_ttl_seconds: 86400
   # The node refuses to take more snapshots than this. Automatic ones count separately, and a new one
   # replaces the oldest.

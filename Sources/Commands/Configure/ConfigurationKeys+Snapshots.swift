@@ -13,7 +13,7 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "snapshots", name: "auto_snapshot_ttl_seconds",
         kind: .integer(\.values.snapshots.automaticTimeToLiveSeconds, 1...1 << 30),
-        comment: "An automatic snapshot is removed after this many seconds."),
+        comment: "An automatic snapshot is removed after this many seconds, or when the disk fills up."),
       ConfigurationKey(
         section: "snapshots", name: "max_count", kind: .integer(\.values.snapshots.maxCount, 1...1_000),
         comment:

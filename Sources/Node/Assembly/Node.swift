@@ -292,7 +292,7 @@ public final class Node {
       health.tick()
       handOver()
       levelRaiser.raiseIfDue()
-      if health.mayRunJobs { snapshots.tick() }
+      snapshots.tick(isClockRight: health.mayRunJobs)
       snapshotEraser.tick()
       droppedColumns.tick()
     }

@@ -3,7 +3,7 @@
 extension Configuration {
   public struct Snapshots: Hashable, Sendable {
     /// Whether one is taken before DROP TABLE, DROP KEYSPACE and TRUNCATE.
-    public var isAutomatic = false
+    public var isAutomatic = true
     public var automaticTimeToLiveSeconds = 86_400
     /// The limit for operators' snapshots, and separately for automatic ones.
     public var maxCount = 32

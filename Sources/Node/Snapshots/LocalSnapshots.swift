@@ -3,7 +3,9 @@
 import Base
 import Data
 import Metadata
+import Restoring
 import Ring
+import Sessions
 import Storage
 import Web
 import World
@@ -33,6 +35,7 @@ final class LocalSnapshots {
   /// Automatic snapshots have one of these, and the epoch of the schema change.
   static let automaticPrefixes = (drop: "dropped-", truncate: "truncated-")
   private static let upkeepInterval = Duration.seconds(30)
+  private static let marginInterval = Duration.seconds(300)
 
   let worker: SnapshotWorker
   let personal: PersonalTables
@@ -49,6 +52,8 @@ final class LocalSnapshots {
   private let log: Logger
   private var nextMeasurement: Instant
   private var nextExpiry: Instant
+  private var margin = SnapshotMargin()
+  private var nextMarginMeasurement: Instant
 
   init(
     _ settings: Configuration.Snapshots, personal: PersonalTables, store: Store, metadata: Metadata, world: World,
@@ -63,6 +68,7 @@ final class LocalSnapshots {
     worker = SnapshotWorker(folder: store.snapshotFolder, world: world)
     nextMeasurement = world.clock.now
     nextExpiry = nextMeasurement
+    nextMarginMeasurement = nextMeasurement
     let folder = store.snapshotFolder
     do throws(StorageFailure) { try folder.removeUnfinished() } catch {
       log.error("cannot remove an unfinished snapshot", ["why": "\(error)"])
@@ -118,7 +124,8 @@ final class LocalSnapshots {
   }
 
   /// Call it before the store begins to delete the tables that a schema change has dropped or truncated.
-  func takeAutomatic(of tables: [Table], in old: ClusterMetadata) {
+  func takeAutomatic(of dropped: [Table], in old: ClusterMetadata) {
+    let tables = dropped.filter { Self.deservesSnapshot($0, in: old.schema) }
     guard settings.isAutomatic, !tables.isEmpty else { return }
     let isDrop = tables.contains { metadata.snapshot.schema.table(id: $0.id) == nil }
     let name = "\(isDrop ? Self.automaticPrefixes.drop : Self.automaticPrefixes.truncate)\(metadata.snapshot.epoch)"
@@ -132,8 +139,21 @@ final class LocalSnapshots {
       automaticFailures += 1
       log.error("cannot take an automatic snapshot", ["name": name, "why": "\(failure)"])
     }
+    guard !isDiskFilling else {
+      return finish(.diskFull("an automatic snapshot needs \(margin.bytes >> 20) MiB of free space"))
+    }
     guard kept.count(where: { $0.state == .taking }) < settings.maxCount else { return finish(.overloaded) }
     write(Snapshot(name, .taking, manifest), manifest, completion: finish)
+  }
+
+  /// Restores and upgrades drop tables of their own, whose rows are still in the backup or in the tables that replace
+  /// them. Their snapshots would only displace those that an operator needs.
+  private static func deservesSnapshot(_ table: Table, in schema: Schema) -> Bool {
+    let isOfClusterRestore = schema.keyspaces[StoredTables.restoreKeyspace] != nil
+    let isOfTableRestore = table.options.comment.hasPrefix(SchemaScript.unfinished) && table.name.contains("restoring_")
+    let isMigrated = table.keyspace == "marquee" && table.name.hasSuffix(Format1Tables.retiredName(""))
+    let isDeclined = table.options.others["allow_auto_snapshot"] == "false"
+    return !(isOfClusterRestore || isOfTableRestore || isMigrated || isDeclined)
   }
 
   private func manifest(of tables: [Table], in cluster: ClusterMetadata) -> SnapshotManifest {
@@ -241,9 +261,35 @@ final class LocalSnapshots {
     }
   }
 
+  private var freeBytes: Int64 { Int64(clamping: store.shape().freeBytes) }
+  private var isDiskFilling: Bool { freeBytes < margin.bytes }
+
+  /// Removes automatic snapshots, the oldest first, until the disk has its margin again.
+  private func giveWay() {
+    guard world.clock.now >= nextExpiry, !all.contains(where: { $0.state == .removing }),
+      let oldest = complete.first(where: { $0.manifest?.isAutomatic == true }), isDiskFilling
+    else { return }
+    log.warning("removing an automatic snapshot, because the disk is filling up", ["name": oldest.name])
+    remove(oldest, because: "the disk is filling up") { [self] _ in giveWay() }
+  }
+
+  private func measureMargin() async {
+    guard let mediaDisk = try? await world.disk.space() else { return }
+    let tableBytes = metadata.snapshot.schema.tables.reduce(0) {
+      $0 + store.usage(incarnation: $1.incarnation).sizeBytes
+    }
+    let storedBytes = Int64(clamping: tableBytes) + usage.totalExclusiveBytes
+    margin = SnapshotMargin(freeBytes: freeBytes, storedBytes: storedBytes, mediaDisk: mediaDisk)
+  }
+
   /// Once a second.
-  func tick() {
-    guard !all.isEmpty else { return }
+  func tick(isClockRight: Bool) {
+    if settings.isAutomatic || !all.isEmpty, world.clock.now >= nextMarginMeasurement {
+      nextMarginMeasurement = world.clock.now + Self.marginInterval
+      world.spawner.spawn { [self] in await measureMargin() }
+    }
+    giveWay()
+    guard isClockRight, !all.isEmpty else { return }
     let nowMilliseconds = world.clock.wallMicroseconds / 1_000
     for snapshot in complete where world.clock.now >= nextExpiry {
       guard let expiry = snapshot.manifest?.expiresMilliseconds, expiry <= nowMilliseconds else { continue }
