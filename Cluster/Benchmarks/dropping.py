@@ -51,7 +51,8 @@ def main() -> int:
     arguments = parser.parse_args()
 
     def measure(directory: Path) -> list[Bar]:
-        cluster = Cluster(directory / "cluster", nodes=1)
+        # A snapshot would keep the table's files for a day.
+        cluster = Cluster(directory / "cluster", nodes=1, configuration="snapshots: {auto_snapshot: false}\n")
         try:
             cluster.up()
             return load_and_drop(cluster, arguments)

@@ -86,8 +86,7 @@ def quorum(directory: Path, peers: str, pairs: int) -> list[Bar]:
         running(directory / "new", peers, harness.MARQUEE, "127.0.1") as current,
         running(directory / "old", peers, releases.last_binary(), "127.0.2") as released,
     ):
-        # Conditional writes come last. Their TRUNCATE empties the whole row cache of format 4's release, and an empty
-        # cache makes point writes cheaper and reads dearer.
+        # Conditional writes come last. Their TRUNCATE takes a snapshot, whose upkeep would count for the others.
         costs: dict[str, list[list[float]]] = {name: [] for name in WORKLOADS}
         for name in pairs * ["point write", "point read"] + pairs * ["conditional write"]:
             costs[name].append(pair_us([current, released], *WORKLOADS[name]))

@@ -65,6 +65,7 @@ def test_dead_data_leaves_the_disk_unasked(directory):
 
         write_blobs(opened, "dropped", DEAD_ROWS)
         live = write_dead_data(opened)
+        opened.execute("ALTER TABLE t.dropped WITH allow_auto_snapshot = false")
         opened.execute("DROP TABLE t.dropped")
         wait_until(lambda: disk_bytes(cluster, 1) < MAX_REMAINING_BYTES, 150, "the disk space is free")
         wait_until(lambda: total(cluster, "storage_reclaimed_bytes_total", [1]), 60, "the space is counted")

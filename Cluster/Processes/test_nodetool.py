@@ -134,6 +134,10 @@ def check_snapshots(nodetool):
     def listed(line="listsnapshots", node=1):
         return {tuple(row.split()[:3]) for row in nodetool(line, node=node).splitlines()[2:-3]}
 
+    for node in (1, 2):
+        ((name, *table),) = listed(node=node)
+        assert name.startswith("truncated-") and table == ["copies", "notes"]
+        nodetool(f"clearsnapshot -t {name}", node=node)
     nodetool("snapshot -t both -kt shop.orders,copies.notes")
     nodetool("snapshot -t brief --ttl 1h -cf Lines shop")
     both = {("both", "shop", "orders"), ("both", "copies", "notes")}
