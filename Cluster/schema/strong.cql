@@ -54,6 +54,9 @@ CREATE TABLE IF NOT EXISTS account_watchers (user_id UUID, watcher UUID, PRIMARY
 CREATE TABLE IF NOT EXISTS account_notices (watcher UUID, at TIMESTAMP, user_id UUID, PRIMARY KEY ((watcher), at,
   user_id)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
+-- The deleted profiles, by the digests of their IDs. A restored table leaves them out.
+CREATE TABLE IF NOT EXISTS erased_profiles (digest BLOB PRIMARY KEY);
+
 -- All staff in one partition (team is 'all'): a scrypt hash, the roles, and the TOTP secret and state as JSON.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, totp TEXT,
   PRIMARY KEY ((team), name));
