@@ -156,6 +156,8 @@ def latency(directory: Path) -> list[Bar]:
         folder = shutil.copytree(directory / "log", directory / "s3/films" / name)
         with distant_bucket(directory / "s3"), running(directory / f"reader-{name}", 3, settings) as cluster:
             for verb in ("restore", "prune"):
+                if (name, verb) == ("new", "prune"):
+                    backups.run(cluster, "adopt", f"s3://films/{name}")
                 seconds[name, verb] = timed(cluster, verb, "--from", f"s3://films/{name}")
                 print(f"{verb}, {name}: {seconds[name, verb]:.1f} s", flush=True)
         left = len(list(folder.glob("log/*/*")))

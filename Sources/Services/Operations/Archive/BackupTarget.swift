@@ -1,6 +1,6 @@
 // An open backup target. Every object but the marker, the erasures and the locks is in an `Envelope`.
 //
-//     marquee-backup.json    the format, the cluster that writes here, and checks of the key and of its cluster secret
+//     marquee-backup.json    the format, the cluster that writes here, its first history, and checks of key and secret
 //     backups/NAME           a base backup's `Manifest`, written last
 //     data/AB/HASH           a chunk of rows, of logged writes or of a media file, named by its contents
 //     media/AB/NAME          the chunks of a media file
@@ -21,7 +21,7 @@ public final class BackupTarget {
     case reading
     /// Needs no key, so that erasures still reach a target from before the key was changed.
     case addingErasures
-    /// Only the cluster that began a target may add backups and logs.
+    /// Only the cluster that began a target, or has adopted it, may add backups and logs.
     case writing(cluster: String, mayBegin: Bool)
   }
 
@@ -40,6 +40,8 @@ public final class BackupTarget {
   public private(set) var cluster = ""
   /// Nil until a cluster at feature level 4 has claimed the target.
   public private(set) var secretCheck: String?
+  /// The history that began when the cluster adopted the target from the one that it was restored from.
+  public private(set) var firstHistory = History.first
   /// Is told the stored size of each object that is read or written.
   public var didTransfer: (Int) -> Void = { _ in }
   /// Bytes that were written through this object.
@@ -48,6 +50,8 @@ public final class BackupTarget {
   let world: World
   private let envelope: Envelope
   private var format = BackupTarget.formats.lowerBound
+  /// The target's own, which is not this node's if it was opened without the key.
+  private var keyCheck: String?
 
   /// - Parameter key: nil if backups are not encrypted.
   public init(_ address: TargetAddress, store: any ObjectStore, key: [UInt8]?, for use: Use, world: World) async throws
@@ -56,6 +60,7 @@ public final class BackupTarget {
     self.store = store
     self.world = world
     envelope = Envelope(key: key)
+    keyCheck = envelope.keyCheck
     var stored = try await store.get(Self.markerKey, maxBytes: Self.maxMarkerBytes)
     if stored == nil, case .writing(let cluster, mayBegin: true) = use { stored = try await begin(for: cluster) }
     guard let stored else {
@@ -66,9 +71,14 @@ public final class BackupTarget {
     try check(marker: marker)
     if case .addingErasures = use { return }
     try check(keyOf: marker)
-    if case .writing(let own, _) = use, own != cluster {
-      throw BackupFailure("\(address) has the backups of another cluster: give this cluster a folder of its own")
-    }
+    if case .writing(let own, _) = use, own != cluster { throw ownershipRefusal }
+  }
+
+  /// Why another cluster may not change the target.
+  public var ownershipRefusal: BackupFailure {
+    BackupFailure(
+      "\(address) has the backups of another cluster: give this cluster a folder of its own. If it was restored from"
+        + " them and replaces that cluster, run `marquee backup adopt \(address)`")
   }
 
   private func begin(for cluster: String) async throws -> [UInt8]? {
@@ -91,10 +101,26 @@ public final class BackupTarget {
     self.secretCheck = secretCheck
   }
 
+  /// Gives the target to a restored cluster. The original can then no longer write here.
+  public func transfer(to cluster: String, secretCheck: String, firstHistory: History) async throws {
+    self.firstHistory = firstHistory
+    _ = try await putMarker(cluster: cluster, format: Self.formats.upperBound, secretCheck: secretCheck)
+    format = Self.formats.upperBound
+    self.cluster = cluster
+    self.secretCheck = secretCheck
+  }
+
+  /// The newest history that has begun here.
+  public func newestHistory() async throws -> History {
+    let histories = try await lastLogObjects(since: 0).map(\.history) + bases().map(\.history)
+    return histories.reduce(firstHistory, max)
+  }
+
   private func putMarker(cluster: String, format: Int64, secretCheck: String?) async throws -> [UInt8] {
     let marker = JSON.present([
       "format": .integer(format), "cluster": .string(cluster),
-      "key_check": envelope.keyCheck.map(JSON.string), "secret_check": secretCheck.map(JSON.string),
+      "key_check": keyCheck.map(JSON.string), "secret_check": secretCheck.map(JSON.string),
+      "first_history": firstHistory == .first ? nil : .string("\(firstHistory)"),
     ]).utf8
     try await store.put(Self.markerKey, marker)
     return marker
@@ -111,6 +137,8 @@ public final class BackupTarget {
     self.format = format
     self.cluster = cluster
     secretCheck = marker["secret_check"]?.string
+    keyCheck = marker["key_check"]?.string
+    firstHistory = marker["first_history"]?.string.flatMap { History($0) } ?? .first
   }
 
   /// An unencrypted target is refused too. Otherwise, anyone with write access could pass off a forged backup.

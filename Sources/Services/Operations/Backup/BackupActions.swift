@@ -28,7 +28,7 @@ struct BackupActions {
         throw BackupFailure("only continuous backup can be tested: set backup.target, or use `marquee backup verify`")
       }
       return try await continuous.test(progress)
-    case .adopt: return try await adopt(address)
+    case .adopt: return try await Adoption(context: context, address: address).run()
     case .abandon: return try await abandon(request)
     case .forget:
       guard continuous?.shipper.address != address else {
@@ -37,26 +37,6 @@ struct BackupActions {
       try await context.erasures.unregister(address)
       return BackupResult(target: "\(address)")
     }
-  }
-
-  private func adopt(_ address: TargetAddress) async throws -> BackupResult {
-    let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: false))
-    guard context.hasHistories else {
-      throw BackupFailure(
-        FeatureGate.backupHistories.level.refusal(of: "Adopting a target", at: context.host.featureLevel))
-    }
-    var result = BackupResult(target: "\(address)")
-    if let histories = context.histories, histories.address == address {
-      // First, so that no node ships into the old history.
-      if !histories.isCleared || target.secretCheck != context.secretCheck { try await histories.adopt(target) }
-      result.history = "\(histories.history)"
-    }
-    try await target.claim(secretCheck: context.secretCheck, converts: result.history != nil)
-    guard context.hasServiceTables else { return result }
-    try await context.erasures.register(address)
-    let others = try await context.erasures.targets().filter { $0 != "\(address)" }.joined(separator: ", ")
-    if !others.isEmpty { result.notes.append("Adopt this cluster's other targets too, unless you have: \(others).") }
-    return result
   }
 
   private func abandon(_ request: BackupRequest) async throws -> BackupResult {
@@ -120,7 +100,7 @@ struct BackupActions {
   }
 
   private func prune(_ target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
-    try await context.checkMayChange(target)
+    if !request.isDryRun || target.cluster == context.clusterID { try await context.checkMayChange(target) }
     let cutoff = context.tables.nowSeconds - (request.keepSeconds ?? Int64(context.settings.retentionSeconds))
     return try await context.locking(request.isDryRun ? .shared : .exclusive, of: target, progress) { lock in
       progress.begin("Pruning")
@@ -141,7 +121,8 @@ struct BackupActions {
       return try await ClusterRestore(work: work).run(at: point)
     }
     let isShipped = context.histories.map {
-      $0.address == target.address && !$0.isInDoubt && $0.history == (point.history ?? $0.history)
+      $0.address == target.address && target.cluster == context.clusterID && !$0.isInDoubt
+        && $0.history == (point.history ?? $0.history)
     }
     let restore = TableRestore(
       work: work, shipper: isShipped == true ? continuous?.shipper : nil,

@@ -85,13 +85,13 @@ final class BackupContext {
     return target
   }
 
-  /// Keeps a copy of the cluster from changing the original's backups.
+  /// Keeps a clone, or a restored cluster, from changing the original's backups.
   func checkMayChange(_ target: BackupTarget) async throws {
-    guard target.cluster == clusterID else { return }
+    guard target.cluster == clusterID else { throw target.ownershipRefusal }
     try checkMarker(of: target)
     guard let histories, histories.address == target.address else {
       if let histories, histories.isInDoubt, try await !target.bases().isEmpty { throw histories.refusal }
-      let recent = try await target.lastLogObjects(since: recentSeconds)
+      let recent = try await target.lastLogObjects(since: recentSeconds).filter { $0.history >= target.firstHistory }
       guard !hasHistories || recent.isEmpty else {
         throw BackupFailure(
           "\(target.address) gets the continuous backup of another copy of this cluster, or of other nodes: use a node"
@@ -100,7 +100,7 @@ final class BackupContext {
       return
     }
     let deadline = world.clock.now + Self.clearancePatience
-    while !histories.isCleared {
+    while !histories.isCleared || histories.history < target.firstHistory {
       guard !histories.isCopy, world.clock.now < deadline else { throw histories.refusal }
       try await world.spawner.sleep(.milliseconds(250))
     }

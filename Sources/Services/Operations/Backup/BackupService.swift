@@ -36,13 +36,15 @@ public final class BackupService: Service {
 
   public static var settings: [any SettingsGroup.Type] { [BackupSettings.self] }
   public static var tables: [ServiceTable] { ErasureOutbox.tables }
-  /// `marquee status` waits no longer for a target.
+  /// `marquee status` and `marquee doctor` wait no longer for a target.
   private static let statusPatience = Duration.seconds(2)
 
   private let context: BackupContext
   private let continuous: ContinuousBackup?
   private let worker: BackupWorker
   private let started = JobList<Job>(of: "backup job") { $0.isDone }
+  /// As the last review found them.
+  private var unadopted: [TargetAddress] = []
 
   /// Must be made before the node takes writes. Nil on a host without a real store.
   public init?(host: any ServiceHost, stores: BackupStores) throws {
@@ -62,6 +64,7 @@ public final class BackupService: Service {
       if context.erasures.isDue { try? await RegisteredTargets(context: context).review() }
       try await context.erasures.deliver { address in
         let target = try await context.open(address, for: .addingErasures)
+        guard target.cluster == context.clusterID else { return nil }
         try await context.checkMayChange(target)
         return target
       }
@@ -112,6 +115,24 @@ public final class BackupService: Service {
     (continuous?.shipper.problems ?? []) + (continuous?.lastTest?.problems ?? []).map { "a restore test failed: \($0)" }
   }
 
+  public func review() async {
+    guard !context.host.isStoreExternal else { return }
+    await waitBriefly { [self] in unadopted = try await RegisteredTargets(context: context).unadopted() }
+  }
+
+  /// The body goes on if it takes longer.
+  private func waitBriefly(for body: @escaping () async throws -> Void) async {
+    var isDone = false
+    context.world.spawner.spawn {
+      try? await body()
+      isDone = true
+    }
+    let deadline = context.world.clock.now + Self.statusPatience
+    while !isDone, context.world.clock.now < deadline {
+      guard (try? await context.world.spawner.sleep(.milliseconds(10))) != nil else { break }
+    }
+  }
+
   public var findings: [ServiceFinding] {
     let marked = context.snapshot.schema.tables.filter { $0.options.comment.hasPrefix(SchemaScript.unfinished) }
     let unfinished = (context.host.isRestoring ? [] : marked).map {
@@ -119,7 +140,13 @@ public final class BackupService: Service {
         "restore", "table \(TableName($0)) is an unfinished restore",
         remedy: "unless it is running, run it again, or `marquee backup abandon --table \(TableName($0))`")
     }
-    return unfinished
+    let waiting = unadopted.map {
+      ServiceFinding(
+        "backup", "\($0) belongs to another cluster, so this one writes nothing there, and its erasures wait",
+        remedy: "if this cluster replaces that one, run `marquee backup adopt \($0)`; if it is only a copy, `marquee"
+          + " backup forget \($0)`")
+    }
+    return unfinished + waiting
       + problems.map { ServiceFinding("backup", $0, remedy: "see \"Troubleshooting\" in the manual's backup page") }
   }
 
@@ -142,15 +169,7 @@ public final class BackupService: Service {
 
   public func status() async -> BackupStatus {
     if let shipper = continuous?.shipper {
-      var isRefreshed = false
-      context.world.spawner.spawn {
-        try? await shipper.refresh(ifOlderThan: .seconds(1))
-        isRefreshed = true
-      }
-      let deadline = context.world.clock.now + Self.statusPatience
-      while !isRefreshed, context.world.clock.now < deadline {
-        guard (try? await context.world.spawner.sleep(.milliseconds(10))) != nil else { break }
-      }
+      await waitBriefly { try await shipper.refresh(ifOlderThan: .seconds(1)) }
     }
     return BackupStatus(
       target: continuous?.shipper.address.description,

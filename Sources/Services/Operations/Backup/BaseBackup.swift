@@ -60,7 +60,7 @@ struct BaseBackup {
 
   private func history(of target: BackupTarget) async throws -> History {
     if let histories = context.histories, histories.address == target.address { return histories.history }
-    return try await target.bases().map(\.history).max() ?? .first
+    return try await target.bases().map(\.history).reduce(target.firstHistory, max)
   }
 
   private func readTables(_ work: SharedWork, _ capture: WriteCapture) async throws -> (BaseName, Manifest) {

@@ -1,5 +1,6 @@
 // Tells every target that has this cluster's backups about each erasure. An erasure waits in a table until its target
-// has it, so a target that is unreachable holds up nobody's erasure.
+// has it, so a target that is unreachable holds up nobody's erasure. A restored cluster's erasures wait until it has
+// adopted the target.
 
 import Archive
 import Base
@@ -23,6 +24,7 @@ final class ErasureOutbox {
   /// Only some nodes may see a folder. The others report it once it has waited for so long.
   private static let overdueSeconds: Int64 = 600
   private static let pageRows = 500
+  private static let selectWaiting = "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ?"
 
   private let session: AvailableSession
   private let clock: any Clock
@@ -44,7 +46,7 @@ final class ErasureOutbox {
     try await registered(maxAge: maxAge) ?? []
   }
 
-  private func recipients(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
+  func recipients(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
     guard let registered = try await registered(maxAge: maxAge) else { return [] }
     guard let continuousTarget, !registered.contains(continuousTarget) else { return registered }
     return registered + [continuousTarget]
@@ -65,6 +67,7 @@ final class ErasureOutbox {
   func register(_ target: TargetAddress) async throws(QueryFailure) {
     let insert = "INSERT INTO marquee.backup_targets (scope, target) VALUES ('all', ?) IF NOT EXISTS"
     _ = try await session.strong.settle(insert, [.text("\(target)")])
+    hasOwnWork = true
   }
 
   func unregister(_ target: TargetAddress) async throws {
@@ -91,7 +94,8 @@ final class ErasureOutbox {
   /// At once after an erasure through this node, and otherwise now and then.
   var isDue: Bool { hasOwnWork || clock.now >= nextPoll }
 
-  func deliver(open: (TargetAddress) async throws -> BackupTarget) async throws {
+  /// - Parameter open: returns nil for a target that belongs to another cluster.
+  func deliver(open: (TargetAddress) async throws -> BackupTarget?) async throws {
     if isDue {
       nextPoll = clock.now + Self.pollInterval
       failure = nil
@@ -102,26 +106,32 @@ final class ErasureOutbox {
     if let failure { throw failure }
   }
 
-  /// Those that still wait for a target.
-  func waiting(for target: String, maxAge: Duration = .zero) async throws(QueryFailure) -> [Erasure] {
-    let rows = try await session.sharing(maxAge: maxAge).execute(
-      "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ? LIMIT ?",
-      [.text(target), .int(Self.pageRows)])
-    return try rows.map { row throws(QueryFailure) in
-      let milliseconds: Int64 = try row.required("erased_at")
-      return Erasure(
-        kind: Erasure.Kind(rawValue: try row.required("kind")) ?? .profile, id: try row.required("id"),
-        seconds: milliseconds / 1000)
+  /// All that still wait for a target.
+  func waiting(for target: String, spawner: Spawner) async throws -> [Erasure] {
+    var erasures: [Erasure] = []
+    try await session.scan(Self.selectWaiting, [.text(target)], pageRows: Self.pageRows, spawner: spawner) {
+      erasures += try $0.map(Self.erasure)
+      return true
     }
+    return erasures
   }
 
-  private func deliver(to name: String, maxAge: Duration, open: (TargetAddress) async throws -> BackupTarget)
+  private static func erasure(in row: ResultRow) throws(QueryFailure) -> Erasure {
+    let milliseconds: Int64 = try row.required("erased_at")
+    return Erasure(
+      kind: Erasure.Kind(rawValue: try row.required("kind")) ?? .profile, id: try row.required("id"),
+      seconds: milliseconds / 1000)
+  }
+
+  private func deliver(to name: String, maxAge: Duration, open: (TargetAddress) async throws -> BackupTarget?)
     async throws
   {
-    let erasures = try await waiting(for: name, maxAge: maxAge)
+    let erasures = try await session.sharing(maxAge: maxAge).execute(
+      "\(Self.selectWaiting) LIMIT ?", [.text(name), .int(Self.pageRows)]
+    ).map(Self.erasure)
     guard let oldest = erasures.map(\.seconds).min() else { return }
     do {
-      let target = try await open(try TargetAddress(name))
+      guard let target = try await open(try TargetAddress(name)) else { return }
       for erasure in erasures {
         try await target.append(erasure)
         _ = try await session.execute(

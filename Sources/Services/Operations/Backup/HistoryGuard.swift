@@ -101,6 +101,7 @@ final class HistoryGuard {
     hasOtherSecret = context.hasHistories && ![nil, context.secretCheck].contains(target.secretCheck)
     try context.checkMarker(of: target)
     guard context.hasHistories else { return }
+    try await take(Lineage(history: target.firstHistory))
     if status != found { set(.unchecked) }
     let others = isCleared ? [] : try await exchange()
     guard !isCopy, try await look(at: target, among: others.count + 1) else { return }
@@ -196,8 +197,7 @@ final class HistoryGuard {
 
   /// Any other copy that still writes will then find that it is the copy.
   func adopt(_ target: BackupTarget) async throws {
-    let histories = try await target.lastLogObjects(since: 0).map(\.history) + target.bases().map(\.history)
-    try await beginHistory(after: histories)
+    try await beginHistory(after: [try await target.newestHistory()])
     hasOtherSecret = false
   }
 

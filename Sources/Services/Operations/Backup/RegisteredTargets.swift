@@ -14,6 +14,15 @@ struct RegisteredTargets {
     object.hostID == context.host.hostID && object.namedHistory != nil && context.histories?.hasShipped(object) != true
   }
 
+  /// Those that belong to another cluster, such as the one that this cluster was restored from.
+  func unadopted() async throws -> [TargetAddress] {
+    let addresses = try await context.erasures.recipients().compactMap { try? TargetAddress($0) }
+    let owners = try await context.world.spawner.map(addresses, atOnce: BackupTarget.maxRequests) { address in
+      (try? await context.open(address, for: .addingErasures).cluster) ?? context.clusterID
+    }
+    return zip(addresses, owners).filter { $1 != context.clusterID }.map(\.0)
+  }
+
   /// Forgets them all if the original turns out to write to one. Otherwise it claims those of an earlier release.
   func review() async throws {
     guard context.hasHistories else { return }

@@ -116,11 +116,11 @@ struct TableRestore {
 
   private func erasures(after base: BaseName) async throws -> [Erasure] {
     guard ServiceTable.keyspaces.contains(source.keyspace) else { return [] }
-    let waiting = (try? await context.erasures.waiting(for: "\(target.address)")) ?? []
+    let waiting = (try? await context.erasures.waiting(for: "\(target.address)", spawner: context.world.spawner)) ?? []
     return try await target.erasures(after: base) + waiting
   }
 
-  /// Leaves out the partitions of erased accounts and deleted profiles.
+  /// Leaves out the rows of erased accounts and deleted profiles.
   private func write(_ found: BackedUpTable, into table: Table, _ erasures: [Erasure], isResumable: Bool) async throws {
     let definitions = ClusterMetadata(
       epoch: found.plan.definitions.epoch, schema: Schema(keyspaces: [source.keyspace: found.keyspace]),

@@ -1,0 +1,74 @@
+// `marquee backup adopt`: makes this cluster the one that writes to a target.
+
+import Archive
+import Base
+import Data
+import Metadata
+import Web
+
+/// Loop-bound.
+struct Adoption {
+  let context: BackupContext
+  let address: TargetAddress
+
+  func run() async throws -> BackupResult {
+    guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
+    // Erasures also go to a target whose key this cluster lacks.
+    let target = try await context.open(address, for: .addingErasures)
+    let history = target.cluster == context.clusterID ? try await reclaim(target) : try await succeed(to: target)
+    var result = BackupResult(target: "\(address)", history: history?.description)
+    guard context.hasServiceTables else { return result }
+    try await context.erasures.register(address)
+    let others = try await context.erasures.targets().filter { $0 != "\(address)" }.joined(separator: ", ")
+    if !others.isEmpty { result.notes.append("Adopt this cluster's other targets too, unless you have: \(others).") }
+    return result
+  }
+
+  /// Nil unless this is the target of continuous backup.
+  private var histories: HistoryGuard? { context.histories?.address == address ? context.histories : nil }
+
+  private func require(_ gate: FeatureGate) throws(BackupFailure) {
+    guard !context.host.featureLevel.allows(gate) else { return }
+    throw BackupFailure(gate.level.refusal(of: "Adopting a target", at: context.host.featureLevel))
+  }
+
+  /// For a clone, or after a change of the cluster secret.
+  /// - Returns: the history of continuous backup, if it goes to this target.
+  private func reclaim(_ target: BackupTarget) async throws -> History? {
+    try require(.backupHistories)
+    // First, so that no node ships into the old history.
+    if let histories, !histories.isCleared || target.secretCheck != context.secretCheck {
+      try await histories.adopt(target)
+    }
+    try await target.claim(secretCheck: context.secretCheck, converts: histories != nil)
+    return histories?.history
+  }
+
+  /// For a restored cluster. Its tables have other incarnations, so whatever it adds is in a new history.
+  /// - Returns: the same.
+  private func succeed(to target: BackupTarget) async throws -> History? {
+    try require(.adoptedBackups)
+    guard try await descendsFromOwner() else {
+      throw BackupFailure("\(address) has the backups of a cluster that this one was not restored from: check the name")
+    }
+    let history = History(
+      after: max(try await target.newestHistory(), histories?.history ?? .first), nowSeconds: context.tables.nowSeconds,
+      random: UInt16(context.world.entropy.below(1 << 16)))
+    try await target.transfer(to: context.clusterID, secretCheck: context.secretCheck, firstHistory: history)
+    return histories == nil ? nil : history
+  }
+
+  /// A restore brings back the list of targets, and the tables' IDs. A cluster without the services has no such list,
+  /// and may have replaced all its tables since, so a keyspace's name must do.
+  private func descendsFromOwner() async throws -> Bool {
+    if try await context.erasures.targets().contains("\(address)") { return true }
+    let target = try await context.open(address)
+    for base in try await target.bases().reversed() {
+      guard let theirs = try? await target.manifest(of: base).definitions.schema.withoutTraces else { continue }
+      let own = context.snapshot.schema
+      if theirs.tables.contains(where: { own.table(id: $0.id) != nil }) { return true }
+      if !context.hasServiceTables, theirs.keyspaces.keys.contains(where: { own.keyspaces[$0] != nil }) { return true }
+    }
+    return false
+  }
+}
