@@ -19,7 +19,7 @@ struct AdminRoutes {
     let reporter = NodeReporter(node: node, controls: controls, compactions: host.compactions)
     let maintenance =
       host.repairs.routes + host.compactions.routes + controls.routes + TableRoutes(node: node).routes
-      + IndexRoutes(node: node).routes + SnapshotRoutes(node: node).routes + [reporter.route]
+      + IndexRoutes(node: node).routes + SnapshotRoutes(node: node, services: services).routes + [reporter.route]
     for route in departures + UpgradeRoutes(node: node).routes + maintenance { table.add(route) }
     table.addDocument(version: Release.version, listener: .admin)
     return table

@@ -25,26 +25,23 @@ final class SnapshotRestore {
   private let calls: SnapshotCalls
   private let stored: StoredTables
   private let world: World
-  /// The live table whose erasures apply to the rows.
-  private let personal: ServiceTable?
+  private let erased: ErasedRows?
   /// Those that have not failed.
   private var sources: [Source]
   private var missing: [TokenRange] = []
 
   init(
-    id: UUID, _ plan: SnapshotRestorePlan, personal: PersonalTables, calls: SnapshotCalls, stored: StoredTables,
+    id: UUID, _ plan: SnapshotRestorePlan, erased: ErasedRows?, calls: SnapshotCalls, stored: StoredTables,
     world: World
   ) {
     self.plan = plan
     self.calls = calls
     self.stored = stored
     self.world = world
-    self.personal = personal.original(of: plan.original.table)
+    self.erased = erased
     sources = plan.sources
     progress = SnapshotRestoreProgress(id: "\(id)", table: "\(plan.keyspace).\(plan.table)", warnings: plan.warnings)
   }
-
-  private var schema: Schema { stored.metadata.snapshot.schema }
 
   func run(with restorer: TableRestorer) async {
     do {
@@ -69,7 +66,8 @@ final class SnapshotRestore {
         let lost = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.tokens.ranges)))
         throw QueryFailure.invalid(SnapshotRestorePlan.text(of: lost, progress.warnings))
       }
-      let partitions = try await withoutErased(page.partitions).compactMap { try copy.translate($0) }
+      let rows = try await erased?.removed(from: page.partitions) ?? page.partitions
+      let partitions = try rows.compactMap { try copy.translate($0) }
       try await stored.write(partitions, to: copy.destination)
       for partition in partitions { progress.rows += partition.entries.count { $0.kind == .row } }
       cursor = page.hasMore ? page.end(isReversed: false) : nil
@@ -102,22 +100,6 @@ final class SnapshotRestore {
         progress.warnings.append("\(source.member.address): \(failure.snapshotText)")
         return nil
       }
-    }
-  }
-
-  /// A source may not have heard of an erasure yet, so the live table's tombstones are applied, too.
-  private func withoutErased(_ partitions: [Partition]) async throws -> [Partition] {
-    guard let personal, let first = partitions.first, let last = partitions.last else { return partitions }
-    var tombstones: [PartitionKey: Partition] = [:]
-    if let live = schema.table(personal.keyspace, personal.name) {
-      let range = TokenRange(first: first.key.token, last: last.key.token)
-      for tombstone in try await PersonalTables.erasures(in: range, of: live, from: stored) {
-        tombstones[tombstone.key] = tombstone
-      }
-    }
-    return try partitions.compactMap { partition -> Partition? in
-      let merged = try tombstones[partition.key].map { try Partition.merged([partition, $0]) } ?? partition
-      return merged == merged.tombstone ? nil : merged
     }
   }
 }

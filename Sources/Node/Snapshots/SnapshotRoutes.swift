@@ -15,9 +15,13 @@ struct SnapshotRoutes {
   private static let noNode = (status: 503, meaning: "No node could do it.")
 
   private unowned let node: Node
+  private let services: [any Service]
   private let restores = JobList<SnapshotRestore>(of: "restore") { $0.progress.isDone }
 
-  init(node: Node) { self.node = node }
+  init(node: Node, services: [any Service]) {
+    self.node = node
+    self.services = services
+  }
 
   private var reading: RouteAccess { NodeRoutes.reading(at: node.configuration.listen.admin) }
 
@@ -124,10 +128,12 @@ struct SnapshotRoutes {
       personal: node.snapshots.personal.original(keyspace: plan.keyspace, name: plan.table), tables: node.storedTables,
       entropy: node.world.entropy)
     do { try restorer.check(plan.source) } catch { throw error.problem }
+    let erased = ErasedRows(
+      of: plan.original.table, personal: node.snapshots.personal, services: services, stored: node.storedTables)
     let id = node.world.entropy.uuid()
     let restore = try restores.add(id) {
       SnapshotRestore(
-        id: id, plan, personal: node.snapshots.personal, calls: node.snapshotCalls, stored: node.storedTables,
+        id: id, plan, erased: erased, calls: node.snapshotCalls, stored: node.storedTables,
         world: node.world)
     }
     node.world.spawner.spawn { await restore.run(with: restorer) }

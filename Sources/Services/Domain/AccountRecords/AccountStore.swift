@@ -198,6 +198,14 @@ extension AccountStore {
     }
   }
 
+  /// Whether the account's erasure has begun. That is never forgotten.
+  public static func isErased(_ userID: UUID) -> TableRead<Bool> {
+    TableRead("SELECT leaving FROM \(table) WHERE user_id = ? LIMIT 1", [.uuid(userID)]) { rows throws(QueryFailure) in
+      let leaving: String? = try rows.first?.optional("leaving")
+      return leaving != nil
+    }
+  }
+
   public static func confirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = true WHERE user_id = ?", [.uuid(userID)])
   }

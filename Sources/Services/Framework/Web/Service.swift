@@ -19,6 +19,14 @@ public struct Person: Sendable {
   public static func endMicroseconds(_ clock: any Clock) -> Int64 { clock.wallMicroseconds + 600_000_000 }
 }
 
+/// The IDs of some accounts and profiles.
+public struct PersonIDs: Sendable {
+  public var accounts: Set<UUID> = []
+  public var profiles: Set<UUID> = []
+
+  public init() {}
+}
+
 /// Loop-bound.
 public protocol Service: AnyObject {
   /// Its keys of the configuration file.
@@ -60,6 +68,8 @@ public protocol Service: AnyObject {
   func finish(_ restore: Restore) async throws
   /// Erases an account that a restore has brought back. It follows `finish`, and may be called again.
   func eraseAgain(account userID: UUID) async throws
+  /// Those that it knows to be erased, for a table that is restored into the running cluster.
+  func erased(among ids: PersonIDs) async throws -> Set<UUID>
   /// Converts its rows of format 1. It may be called again, or on two nodes at once.
   func migrate(_ migration: Format1Migration) async throws
   /// Takes part in every request of a listener.
@@ -92,6 +102,7 @@ extension Service {
   public func restore(filesFrom archive: any FileArchive) async throws {}
   public func finish(_ restore: Restore) async throws {}
   public func eraseAgain(account userID: UUID) async throws {}
+  public func erased(among ids: PersonIDs) async throws -> Set<UUID> { [] }
   public func migrate(_ migration: Format1Migration) async throws {}
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {}
   public func start() {}

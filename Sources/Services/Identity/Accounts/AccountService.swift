@@ -107,7 +107,7 @@ public final class AccountService: Service {
     ]
     let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
     let streaming = StreamLeases.tables + [Downloads.table] + AccountWatchers.tables
-    return available + email + signingIn + AccountStore.tables + SignOutList.tables + streaming
+    return available + email + signingIn + AccountStore.tables + SignOutList.tables + streaming + [ErasedPeople.table]
   }
 
   public var jobs: [BackgroundJob] {
@@ -135,6 +135,10 @@ public final class AccountService: Service {
     restore.notes.append("Queued emails that were dropped, since the old cluster has probably sent them: \(count).")
   }
 
+  private var erasedPeople: ErasedPeople { ErasedPeople(strong: queue.available.strong, spawner: queue.world.spawner) }
+
+  public func forget(profile profileID: UUID) async throws { try await erasedPeople.add(profile: profileID) }
+  public func erased(among ids: PersonIDs) async throws -> Set<UUID> { try await erasedPeople.erased(among: ids) }
   public func eraseAgain(account userID: UUID) async throws { try await personalData.erase(userID) }
   public func migrate(_ migration: Format1Migration) async throws { try await userMigration.run(migration) }
 }

@@ -25,7 +25,7 @@ struct RowDestinations {
   let definitions: ClusterMetadata
   /// The running cluster's incarnations, by those of the source tables.
   let incarnations: [UInt32: UInt32]
-  /// Partitions that have one of these in their key are left out.
+  /// The rows of these accounts and profiles are left out.
   var erased: Set<UUID> = []
 }
 

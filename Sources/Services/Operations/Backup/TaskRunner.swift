@@ -81,16 +81,26 @@ struct TaskRunner {
       bytes = 0
     }
     try await target.read(steps, of: copies.mapValues(\.source)) { mutations in
-      for mutation in mutations {
-        guard let copy = copies[mutation.incarnation], let rows = try copy.translate(mutation.partition),
-          !rows.key.hasAny(of: destinations.erased, in: copy.source)
-        else { continue }
-        waiting[mutation.incarnation, default: []].append(rows)
-        bytes += rows.byteCount
+      for (incarnation, found) in Dictionary(grouping: mutations, by: \.incarnation).sorted(by: { $0.key < $1.key }) {
+        guard let copy = copies[incarnation] else { continue }
+        for partition in try await withoutErased(found.map(\.partition), of: copy.source, destinations) {
+          guard let rows = try copy.translate(partition) else { continue }
+          waiting[incarnation, default: []].append(rows)
+          bytes += rows.byteCount
+        }
       }
       if bytes >= context.stores.chunkBytes / 4 { try await flush() } else { try await progress.count(bytes: 0) }
     }
     try await flush()
+  }
+
+  /// A restore of the whole cluster erases them through the services instead.
+  private func withoutErased(_ partitions: [Partition], of table: Table, _ destinations: RowDestinations) async throws
+    -> [Partition]
+  {
+    guard !context.host.isRestoring, let columns = PersonColumns(of: table) else { return partitions }
+    return try await columns.removingErased(
+      from: partitions, services: context.host.services, listed: destinations.erased)
   }
 
   private func copies(for destinations: RowDestinations) throws -> [UInt32: TableCopy] {
