@@ -35,6 +35,8 @@ struct BackupReport: JobReport {
 }
 
 struct BackupText {
+  private static let maxSubjects = 100
+
   let request: BackupRequest
   let result: BackupResult
 
@@ -54,7 +56,7 @@ struct BackupText {
       let backups = TextTable.counted(result.removedBackups?.count ?? 0, "backup")
       let names = (result.removedBackups ?? []).map { "  \($0)\n" }.joined()
       return "\(request.isDryRun ? "Would delete" : "Deleted") \(backups), \(objects) in all.\n" + names
-    case .restore: return restored
+    case .restore: return restored + (result.revocations ?? []).map(Self.text).joined()
     case .test:
       guard let at = result.atMilliseconds else { return "The restore test failed.\n" }
       let compared = "\(TextTable.counted(result.rows ?? 0, "row")) of \(tableCount)"
@@ -100,10 +102,23 @@ struct BackupText {
     let text =
       "\(request.merges ? "Merged the rows of" : "Restored") \(what) as of \(time(result.atMilliseconds ?? 0)).\n"
     guard let count = result.erasures else { return text }
-    guard let newest = result.newestErasureMilliseconds else {
-      return text + "The target knows of no account erased since its base backup.\n"
-    }
-    return text + "Repeated \(TextTable.counted(count, "erasure")); the newest is of \(time(newest)).\n"
+    guard count > 0 else { return text + "The target knows of no account erased since its base backup.\n" }
+    let newest = result.newestErasureMilliseconds.map { "; the newest is of \(time($0))" } ?? ""
+    return text + "Repeated \(TextTable.counted(count, "erasure"))\(newest).\n"
+  }
+
+  private static func text(of found: Revocations) -> String {
+    let kind =
+      switch found.kind {
+      case .takeDowns: "take-downs"
+      case .staff: "removals of staff"
+      case .signOuts: "sign-outs"
+      case .passwords: "password changes"
+      case .roles: "revocations of CQL roles"
+      }
+    let shown = found.subjects.prefix(maxSubjects)
+    let rest = found.count > shown.count ? ["and \(found.count - shown.count) more"] : []
+    return "\(found.isKept ? "Kept" : "Undid") later \(kind):\n" + (shown + rest).map { "  \($0)\n" }.joined()
   }
 }
 

@@ -49,10 +49,11 @@ extension Command {
           + " works only while a restore of the whole cluster is unfinished."
       ) { try backupJob(tableRequest(.abandon, $0), $0, target: nil) },
       .remote(
-        ["backup", "adopt"], "Makes this copy of a cluster the one that writes to a target.", positions: ["TARGET"],
+        ["backup", "adopt"], "Makes this cluster the one that writes to a target.", positions: ["TARGET"],
         notes:
-          "Use it after changing the cluster secret, or when a clone replaces its original, which then stops writing."
-          + " Continuous backup begins a new history. It deletes nothing."
+          "Use it after changing the cluster secret, or when a restored cluster or a clone replaces its original, which"
+          + " then stops writing. Waiting erasures are sent, and continuous backup begins a new history. It deletes"
+          + " nothing."
       ) { try backupJob(BackupRequest(.adopt), $0, target: $0.words[0]) },
       .remote(
         ["backup", "test"], "Restores random slices from continuous backup, and compares them with the cluster.",
@@ -85,6 +86,17 @@ extension Command {
     }
   }
 
+  private static var revocationKinds: String { RevocationKind.allCases.map(\.rawValue).joined(separator: ", ") }
+
+  private static func undoneKinds(_ text: String) throws(UsageFailure) -> [RevocationKind] {
+    try text.split(separator: ",", omittingEmptySubsequences: false).map { word throws(UsageFailure) in
+      guard let kind = RevocationKind(rawValue: word.filter { $0 != " " }) else {
+        throw UsageFailure(message: "--undo takes \(revocationKinds), not \"\(word)\". Erasures cannot be undone")
+      }
+      return kind
+    }
+  }
+
   private static var restoreCommand: Command {
     .remote(
       ["backup", "restore"], "Restores a backup into an empty cluster, or one table into a running one.",
@@ -95,11 +107,15 @@ extension Command {
         OptionRule(name: "--table", value: "KEYSPACE.TABLE", help: "Restores only this table."),
         OptionRule(name: "--as", value: "NAME", help: "The table's new name, as TABLE or KEYSPACE.TABLE."),
         OptionRule(name: "--merge", help: "Adds the rows to the table itself. Newer writes and deletions win."),
+        OptionRule(
+          name: "--undo", value: "KINDS",
+          help: "Does not keep these later revocations, as after an intruder: any of \(revocationKinds), with commas."),
         rate,
       ],
       notes:
         "It restores what was written before TIME, and never overwrites anything. A dropped table comes back as it"
-        + " was last, unless you give --at. If a restore is interrupted, run the same command again.",
+        + " was last, unless you give --at. A whole cluster keeps later erasures, take-downs, removals of staff and CQL"
+        + " roles, sign-outs and new passwords. If a restore is interrupted, run the same command again.",
       restore)
   }
 
@@ -120,6 +136,10 @@ extension Command {
     request.merges = arguments.has("--merge")
     guard request.table != nil || (!request.merges && !arguments.has("--as")) else {
       throw UsageFailure(message: "--as and --merge require --table")
+    }
+    request.undo = try arguments.text("--undo").map(undoneKinds)
+    guard request.table == nil || request.undo == nil else {
+      throw UsageFailure(message: "--undo is for a whole cluster, and cannot be used with --table")
     }
     if let name = arguments.text("--as") {
       guard let names = try? exactNames([name]) else {

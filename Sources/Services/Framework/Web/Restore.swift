@@ -21,25 +21,31 @@ public protocol FileArchive: AnyObject {
   func get(_ name: String, to path: String) async throws -> Bool
 }
 
-/// A text column of a table whose partition key is an account's ID.
-public struct AccountColumn {
-  public let table: ServiceTable
-  public let name: String
-  /// Selects the rows whose first clustering columns have these texts.
-  public let clustering: [String]
-
-  public init(_ name: String, of table: ServiceTable, clustering: [String] = []) {
-    self.table = table
-    self.name = name
-    self.clustering = clustering
-  }
+/// A kind of change that a restore keeps, although it came after the restored second.
+public enum RevocationKind: String, CaseIterable, APIValue, Sendable {
+  case takeDowns = "take-downs"
+  case staff
+  case signOuts = "sign-outs"
+  case passwords
+  case roles
 }
 
-/// What a backup has from after the restored second. Loop-bound.
-public protocol LaterWrites {
-  /// Visits each row whose column was written since then, once, with its newest value. It may include rows that were
-  /// last written in the minute before. It does not see that a row was deleted.
-  func eachValue(of column: AccountColumn, _ visit: (_ account: UUID, String) async throws -> Void) async throws
+/// The later changes of one kind that a restore has found.
+public struct Revocations: APIObject {
+  public static let maxSubjects = 10_000
+  public static var blank: Revocations { Revocations(kind: .takeDowns) }
+
+  public var kind: RevocationKind
+  public var isKept = true
+  public var count = 0
+  public var subjects: [String] = []
+
+  public mutating func list(_ field: inout APIFields) {
+    field("kind", &kind)
+    field("is_kept", &isKept, "False if the request has undone this kind.")
+    field("count", &count, "The titles, members of staff, accounts or CQL roles that were changed.")
+    field("subjects", &subjects, "The first \(Self.maxSubjects) of them.")
+  }
 }
 
 /// A restore of the whole cluster, once rows and files are back. Requests and background jobs still wait. Loop-bound.
@@ -49,9 +55,30 @@ public final class Restore {
   /// What the operator must know or do next.
   public var notes: [String] = []
   public let laterWrites: (any LaterWrites)?
+  /// The kinds that the operator does not want kept.
+  public let undone: Set<RevocationKind>
+  /// Those whose erasure the later writes show. The restore erases them again, with those that the target lists.
+  public var erasedAccounts: Set<UUID> = []
+  private var found: [RevocationKind: Revocations] = [:]
+  private var lastSubjects: [RevocationKind: String] = [:]
 
-  public init(seconds: Int64, laterWrites: (any LaterWrites)? = nil) {
+  public init(seconds: Int64, laterWrites: (any LaterWrites)? = nil, undone: Set<RevocationKind> = []) {
     self.seconds = seconds
     self.laterWrites = laterWrites
+    self.undone = undone
+  }
+
+  public var revocations: [Revocations] { RevocationKind.allCases.compactMap { found[$0] } }
+
+  /// Lists a later revocation for the operator. Several in a row with one subject count once.
+  /// - Returns: whether the caller is to repeat it.
+  public func keeps(_ kind: RevocationKind, of subject: String) -> Bool {
+    let isKept = !undone.contains(kind)
+    guard lastSubjects.updateValue(subject, forKey: kind) != subject else { return isKept }
+    var list = found.removeValue(forKey: kind) ?? Revocations(kind: kind, isKept: isKept)
+    list.count += 1
+    if list.count <= Revocations.maxSubjects { list.subjects.append(subject) }
+    found[kind] = list
+    return isKept
   }
 }

@@ -95,8 +95,7 @@ extension StaffService {
     let scopes = Self.scopes(of: session, on: listener)
     let operatorScopes = scopes.filter(StaffRole.operator.scopes.contains)
     do {
-      let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
-      guard try await strong.read(select, [.text(id)]).first == nil,
+      guard try await !isEnded(session: id),
         try await directory.isCurrent(Self.name(of: session), version: version, isChange: true)
       else { throw Self.signedOut }
     } catch QueryFailure.request where !operatorScopes.isEmpty {
@@ -108,13 +107,20 @@ extension StaffService {
   private func closeSession(_ request: WebRequest) async throws -> WebResponse {
     var response = WebResponse(204)
     if let id = session(of: request, try tokens(for: request))?.id {
-      let insert = "INSERT INTO \(Self.signOutTable.qualifiedName) (session_id) VALUES (?) IF NOT EXISTS"
-      do {
-        _ = try await strong.settle("\(insert) USING TTL \(2 * Self.sessionSeconds)", [.text(id)])
-      } catch { response = Problem(error).response }
+      do { try await end(session: id) } catch { response = Problem(error).response }
     }
     Self.cookie.clear(in: &response, to: request)
     return response
+  }
+
+  func isEnded(session id: String) async throws(QueryFailure) -> Bool {
+    let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
+    return try await strong.read(select, [.text(id)]).first != nil
+  }
+
+  func end(session id: String) async throws(QueryFailure) {
+    let insert = "INSERT INTO \(Self.signOutTable.qualifiedName) (session_id) VALUES (?) IF NOT EXISTS"
+    _ = try await strong.settle("\(insert) USING TTL \(2 * Self.sessionSeconds)", [.text(id)])
   }
 
   private static func name(of session: BearerClaims) -> String {

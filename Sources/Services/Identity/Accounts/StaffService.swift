@@ -36,6 +36,7 @@ public final class StaffService {
   private let passwords: Passwords
   private let logger: Logger
   private let authenticator: StaffAuthenticator
+  private let revocations: StaffRevocations
 
   public init(
     directory: StaffDirectory, strong: StrongSession, passwords: Passwords, bearerTokens: BearerTokens?, world: World,
@@ -47,6 +48,7 @@ public final class StaffService {
     self.bearerTokens = bearerTokens
     self.logger = logger
     clock = world.clock
+    revocations = StaffRevocations(directory: directory, entropy: world.entropy)
     authenticator = StaffAuthenticator(
       passwords: passwords, directory: directory, entropy: world.entropy, clock: clock, logger: logger)
   }
@@ -155,4 +157,14 @@ extension StaffService: Service {
 extension StaffService {
   public static var settings: [any SettingsGroup.Type] { [StaffSettings.self] }
   public static let tables = [StaffDirectory.table, signOutTable]
+
+  public func finish(_ restore: Restore) async throws {
+    try await revocations.keep(in: restore)
+    try await restore.laterWrites?.eachRow(of: Self.signOutTable, columns: [], clustering: []) { row in
+      let id = row.keyText(0)
+      guard row.state != .deleted, try await !isEnded(session: id), restore.keeps(.signOuts, of: "staff session \(id)")
+      else { return }
+      try await end(session: id)
+    }
+  }
 }

@@ -46,10 +46,15 @@ extension BackupTarget {
         Mutation(table: table.id, incarnation: table.incarnation, partition: $0)
       }
     }
+    return try loggedMutations(in: bytes, step).filter { tables[$0.incarnation]?.id == $0.table }
+  }
+
+  /// Those of all tables.
+  func loggedMutations(in bytes: [UInt8], _ step: RestoreStep) throws -> [Mutation] {
     var found: [Mutation] = []
     for write in try decoding(bytes, of: step.key, LoggedWrite.all) {
       guard step.seconds.contains(write.seconds), case .mutations(let mutations) = write.content else { continue }
-      found += mutations.filter { tables[$0.incarnation]?.id == $0.table }
+      found += mutations
     }
     return found
   }

@@ -22,6 +22,7 @@ public struct BackupRequest: APIObject {
   public var newKeyspace: String?
   public var newTable: String?
   public var merges = false
+  public var undo: [RevocationKind]?
   public var keepSeconds: Int64?
   public var rateMebibytes: Int?
   public var isDryRun = false
@@ -42,6 +43,7 @@ public struct BackupRequest: APIObject {
     field("new_keyspace", &newKeyspace, "restore: where that table goes. The default is its own keyspace.")
     field("new_table", &newTable, "restore: its new name. The default is its own.")
     field("merge", &merges, "restore: adds the rows to the table itself.", presence: .defaulted)
+    field("undo", &undo, "restore: the kinds of later revocations that a restore of the whole cluster does not keep.")
     field("keep_s", &keepSeconds, "prune: how far back to keep. The default is backup.retention_s.") {
       try $0.integer(in: 0...1 << 32)
     }
@@ -57,6 +59,9 @@ public struct BackupRequest: APIObject {
     }
     if let history, History(history) == nil {
       throw request.refused("Take the history from the HISTORY column of `marquee backup list`.")
+    }
+    guard undo == nil || (action == .restore && table == nil) else {
+      throw request.refused("Only a restore of the whole cluster can undo revocations.")
     }
     guard !isDryRun || action == .prune else { throw request.refused("Only prune has a dry run.") }
     for (name, limit) in [(keyspace, 48), (newKeyspace, 48), (table, 222), (newTable, 222)] {
@@ -119,6 +124,7 @@ public struct BackupResult: APIObject {
   public var rows: Int?
   public var erasures: Int?
   public var newestErasureMilliseconds: Int64?
+  public var revocations: [Revocations]?
   public var notes: [String] = []
   public var problems: [String] = []
 
@@ -135,6 +141,7 @@ public struct BackupResult: APIObject {
     field("rows", &rows, "test: the rows that were compared.")
     field("erasures", &erasures, "restore: the accounts that were erased again, or left out.")
     field("newest_erasure_ms", &newestErasureMilliseconds, "restore: the newest erasure since the base backup.")
+    field("revocations", &revocations, "restore: what was revoked after that second, for the whole cluster.")
     field("notes", &notes, "What to know or do next.")
     field("problems", &problems, "What is damaged or missing.")
   }

@@ -118,7 +118,7 @@ struct BackupActions {
       seconds: request.atMilliseconds.map { $0 / 1000 }, history: request.history.flatMap { History($0) })
     let work = SharedWork(context, target: target, progress: progress)
     guard let keyspace = request.keyspace, let table = request.table else {
-      return try await ClusterRestore(work: work).run(at: point)
+      return try await ClusterRestore(work: work, requestedUndo: Set(request.undo ?? [])).run(at: point)
     }
     let isShipped = context.histories.map {
       $0.address == target.address && target.cluster == context.clusterID && !$0.isInDoubt

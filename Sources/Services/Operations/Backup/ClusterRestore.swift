@@ -18,6 +18,8 @@ struct ClusterRestore {
   private static let abandonPause = Duration.seconds(2)
 
   let work: SharedWork
+  /// A resumed restore undoes what it began with, also if this is empty.
+  let requestedUndo: Set<RevocationKind>
 
   private var context: BackupContext { work.context }
   private var progress: BackupProgress { work.progress }
@@ -26,7 +28,12 @@ struct ClusterRestore {
   func run(at point: RestorePoint) async throws -> BackupResult {
     let isResumed = markTable != nil
     let plan = try await begin(at: point)
-    let definitions = ClusterDefinitions(plan.definitions)
+    let later = BackedUpWrites(after: plan, work: work)
+    let undone = RestoreMark(of: markTable)?.undone ?? requestedUndo
+    let restore = Restore(seconds: plan.seconds, laterWrites: later, undone: undone)
+    var roles = RoleRevocations(of: plan.definitions, for: restore)
+    for change in try await later.definitionChanges() { try roles.keep(from: change.before, to: change.after) }
+    let definitions = ClusterDefinitions(roles.definitions)
     let mark = RestoreMark(source: Self.source, target: target, plan: plan)
     var result = BackupResult(restoring: plan, from: target, tables: plan.tables.map(TableName.init))
     let creation = try definitions.creation(context.tables.script, mark: mark.comment) {
@@ -37,7 +44,9 @@ struct ClusterRestore {
     let destinations = RowDestinations(
       definitions: plan.definitions, incarnations: try definitions.incarnations(in: context.snapshot.schema))
     try await RowRestore(work: work, plan: plan, destinations: destinations).run()
-    if context.hasServiceTables { try await finishServices(plan, &result) }
+    if context.hasServiceTables { try await finishServices(restore, plan, &result) }
+    result.revocations = restore.revocations
+    result.notes += restore.notes + later.notes
     try await apply(definitions.completion(context.tables.script), phase: "Finishing")
     if let traces = plan.definitions.schema.keyspaces[Schema.traces.name], await !restoreReplication(of: traces) {
       result.notes.append("\(traces.name) has its default replication. Set yours again with ALTER KEYSPACE.")
@@ -118,6 +127,9 @@ struct ClusterRestore {
         throw BackupFailure(
           "a restore to \(timeText(mark.seconds)) is unfinished: run it again with the same target. \(startOver)")
       }
+      guard requestedUndo.isEmpty || requestedUndo == mark.undone else {
+        throw BackupFailure("the unfinished restore began with another --undo: run it again without. \(startOver)")
+      }
       guard let plan = try await mark.plan(from: target) else {
         throw BackupFailure("the backup of the unfinished restore is no longer in \(target.address). \(startOver)")
       }
@@ -128,11 +140,11 @@ struct ClusterRestore {
     try await ClusterDefinitions(plan.definitions).rehearse(context)
     try checkEmpty()
     var options = TableOptions()
-    options.comment = RestoreMark(source: Self.source, target: target, plan: plan).comment
+    options.comment = RestoreMark(source: Self.source, target: target, plan: plan, undone: requestedUndo).comment
     let columns = [Column(name: "id", type: .text, kind: .partitionKey, id: 0)]
     try await changeMarkKeyspace(.createKeyspace(.simple(1), durableWrites: true))
     // A new cluster's level is settled by its first change.
-    do { try context.checkLevel() } catch {
+    do { try checkLevel() } catch {
       try await changeMarkKeyspace(.dropKeyspace)
       throw error
     }
@@ -140,6 +152,13 @@ struct ClusterRestore {
     let creation = SchemaChange.Action.createTable(id: context.world.entropy.uuid(), columns: columns, options: options)
     try await context.tables.change(SchemaChange(keyspace: keyspace, table: Self.markTable, creation))
     return plan
+  }
+
+  private func checkLevel() throws(BackupFailure) {
+    try context.checkLevel()
+    let level = context.host.featureLevel
+    guard !requestedUndo.isEmpty, !level.allows(.keptRevocations) else { return }
+    throw BackupFailure(FeatureGate.keptRevocations.level.refusal(of: "Undoing revocations", at: level))
   }
 
   private func checkEmpty() throws(BackupFailure) {
@@ -154,27 +173,31 @@ struct ClusterRestore {
     }
   }
 
-  private func finishServices(_ plan: RestorePlan, _ result: inout BackupResult) async throws {
+  private func finishServices(_ restore: Restore, _ plan: RestorePlan, _ result: inout BackupResult) async throws {
     result.notes += try await MediaTransfer(work: work).restore()
-    let later = BackedUpWrites(after: plan, work: work)
-    let restore = Restore(seconds: plan.seconds, laterWrites: later)
     for service in context.host.services { try await service.finish(restore) }
     let erasures = try await target.erasures(after: plan.base)
-    let accounts = erasures.filter { $0.kind == .account }
+    let accounts = restore.erasedAccounts.union(erasures.filter { $0.kind == .account }.map(\.id)).sorted()
     progress.begin("Repeating erasures")
-    for (index, erasure) in accounts.enumerated() {
+    for (index, account) in accounts.enumerated() {
       progress.advance(to: index, of: accounts.count)
-      for service in context.host.services { try await service.eraseAgain(account: erasure.id) }
+      for service in context.host.services { try await service.eraseAgain(account: account) }
       try await progress.count(bytes: 0)
     }
     result.report(erasures)
+    result.erasures = accounts.count
     try await context.erasures.register(target.address)
-    let targets = try await context.erasures.targets().joined(separator: ", ")
-    result.notes += restore.notes + later.notes
-    result.notes.append(
-      "Access is as it was at \(timeText(plan.seconds)). Repeat later take-downs, licence changes and removals of staff"
-        + " (check `marquee staff list`). Later password changes and sign-outs are undone too.")
-    result.notes.append(
-      "This cluster adds its erasures to: \(targets). If it is only a copy, run `marquee backup forget` for each.")
+    restore.notes.append(
+      "Licence windows and the catalogue are as they were at \(timeText(plan.seconds)). Repeat later changes to them.")
+    if restore.revocations.contains(where: { $0.kind == .passwords && !$0.isKept }) {
+      restore.notes.append(
+        "Neither the earlier nor the later password works where one was undone. Customers must reset theirs by email."
+          + " Give members of staff a new one with `marquee staff add`.")
+    }
+    let commands = try await context.erasures.targets().map { "`marquee backup adopt \($0)`" }
+    restore.notes.append(
+      "This cluster writes nothing to the original's backup targets, and its erasures wait. If it replaces the"
+        + " original, run \(commands.joined(separator: " and ")). If it is only a copy, run `marquee backup forget` for"
+        + " each target instead.")
   }
 }

@@ -3,6 +3,7 @@
 import Archive
 import Data
 import Restoring
+import Web
 
 public struct RestorePoint {
   /// Nil for the newest that can be restored.
@@ -96,8 +97,10 @@ struct RestoreMark: Equatable {
   let cluster: String
   let base: BaseName
   let seconds: Int64
+  let undone: Set<RevocationKind>
 
-  init(source: String, target: BackupTarget, plan: RestorePlan) {
+  init(source: String, target: BackupTarget, plan: RestorePlan, undone: Set<RevocationKind> = []) {
+    self.undone = undone
     self.source = source
     cluster = target.cluster
     base = plan.base
@@ -107,14 +110,17 @@ struct RestoreMark: Equatable {
   init?(of table: Table?) {
     guard let comment = table?.options.comment, comment.hasPrefix(Self.words) else { return nil }
     let parts = comment.dropFirst(Self.words.count).split(separator: " ").map(String.init)
-    guard parts.count == 4, let base = BaseName(parts[2]), let seconds = Int64(parts[3]) else { return nil }
+    guard parts.count >= 4, let base = BaseName(parts[2]), let seconds = Int64(parts[3]) else { return nil }
     source = parts[0]
     cluster = parts[1]
     self.base = base
     self.seconds = seconds
+    undone = Set(parts.dropFirst(4).compactMap(RevocationKind.init))
   }
 
-  var comment: String { "\(Self.words) \(source) \(cluster) \(base) \(seconds)" }
+  var comment: String {
+    (["\(Self.words) \(source) \(cluster) \(base) \(seconds)"] + undone.map(\.rawValue).sorted()).joined(separator: " ")
+  }
 
   func isResumed(by source: String, from target: BackupTarget, at point: RestorePoint) -> Bool {
     source == self.source && target.cluster == cluster && (point.seconds ?? seconds) == seconds

@@ -205,10 +205,12 @@ import World
       }
       try await target.commit(manifest, as: BaseName(seconds: 7000, beganSeconds: 7000, random: [1]), under: lock)
       try await target.ship(segment.records, as: object)
-      var values = LaterValues(in: target, history: .first, since: 5000) {}
+      let values = LaterValues(in: target, history: .first, since: 5000) {}
       values.maxBytes = maxBytes
       var seen = [[UInt8]](repeating: [], count: 40)
-      try await values.read(body, of: table, prefix: [Array("a".utf8)]) { seen[Int($0.bytes[0])] += $1 }
+      try await values.read(LaterValues.Selection(["body"], of: table, clustering: [Array("a".utf8)])) {
+        seen[Int($0.partition.bytes[0])] += $1.row.cells.flatMap { $0.value ?? [] }
+      }
       let byTens: [[UInt8]] = [[9], [8], [6], []]
       #expect(seen == seen.indices.map { byTens[$0 / 10] })
       #expect(values.skippedKeys.count == 1)
