@@ -11,6 +11,8 @@ final class SimulatedBucket {
   var isReachable = true
   fileprivate var objects: [String: [UInt8]] = [:]
 
+  func hasErasure(of id: String) -> Bool { objects.keys.contains { $0.hasPrefix("erasures/") && $0.hasSuffix(id) } }
+
   /// As one process reaches it.
   func store(for world: World) -> any ObjectStore { BucketConnection(bucket: self, world: world) }
 }

@@ -82,21 +82,37 @@ final class OperatedCluster {
 
   // MARK: HTTP
 
-  @discardableResult
-  func ask(_ method: FetchMethod, _ path: String, _ body: JSON? = nil, node: Int = 0) -> JSON? {
+  /// - Parameter token: nil for an operator's.
+  func send(
+    _ method: FetchMethod, _ path: String, _ body: JSON? = nil, token: String? = nil, node: Int = 0
+  ) -> (status: Int, json: JSON?) {
     let claims = BearerClaims(
       subject: "operator", audience: BearerTokens.apiAudience, issuedAt: nowSeconds, expiresAt: nowSeconds + 60,
       scopes: ["operations", "support"])
     let tokens: BearerTokens? = BearerTokens(secret: SimulatedCluster.tokenSecret)
     let headers = [
-      FetchHeader("Authorization", "Bearer \(tokens?.mint(claims) ?? "")"),
+      FetchHeader("Authorization", "Bearer \(token ?? tokens?.mint(claims) ?? "")"),
       FetchHeader("Content-Type", "application/json"),
     ]
     let port = path.hasPrefix("/api/") ? 8080 : 10_000
     let request = FetchRequest(
       method, "http://\(cluster.hosts[node].address):\(port)\(path)", headers: headers, body: .bytes(body?.utf8 ?? []),
       timeout: .seconds(20))
-    return wait { world in try? JSON(parsing: await world.fetch.send(request).body) }
+    let response = wait { world in try? await world.fetch.send(request) }
+    return (response?.status ?? 0, response.flatMap { try? JSON(parsing: $0.body) })
+  }
+
+  @discardableResult
+  func ask(_ method: FetchMethod, _ path: String, _ body: JSON? = nil, node: Int = 0) -> JSON? {
+    send(method, path, body, node: node).json
+  }
+
+  /// - Throws: unless the request succeeds.
+  @discardableResult
+  func require(_ method: FetchMethod, _ path: String, _ body: JSON? = nil, token: String? = nil) throws -> JSON {
+    let (status, json) = send(method, path, body, token: token)
+    guard (200..<300).contains(status) else { throw OperatorFailure("\(path) answers \(status): \(json?.text ?? "")") }
+    return json ?? .null
   }
 
   /// A job without an action restores from a snapshot.

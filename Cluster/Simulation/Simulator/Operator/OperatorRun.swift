@@ -1,15 +1,17 @@
 // A run in which an operator does one random thing after another to a cluster with continuous backup. After each, it
-// records what clients see. Any such second that is reported as restorable must restore to exactly that.
+// records what clients see. Any such second that is reported as restorable must restore to exactly that, without
+// what was revoked later.
 
 import Base
 import ServicesSchema
 import Storage
+import Web
 import Workloads
 
 public final class OperatorRun {
   private enum Action: CaseIterable {
     case changeSchema, recreateType, changeReplication, join, decommission, crash
-    case putCopiesBack, clone, targetOutage, restoreTable, baseBackup, snapshot, eraseAccount
+    case putCopiesBack, clone, targetOutage, restoreTable, baseBackup, snapshot, revoke
   }
 
   private struct Moment {
@@ -31,6 +33,8 @@ public final class OperatorRun {
   private var done: [Action] = []
   private var restores = 0
   private var erased: Set<String> = []
+  /// Nil until the cluster has the services' tables.
+  private var bystander: GrantedAccess.Customer?
 
   private var cluster: SimulatedCluster { site.cluster }
 
@@ -79,6 +83,7 @@ public final class OperatorRun {
     }
     site.switchOff()
     for moment in [last, shop.pick(restorable)] { try restoreCluster(to: moment) }
+    if shop.random.oneIn(4) { try adoptTarget(restoring: last) }
   }
 
   private func someFactor() -> Int { 1 + shop.random.below(min(3, cluster.hosts.count)) }
@@ -116,7 +121,7 @@ public final class OperatorRun {
     case .restoreTable: try restore(shop.pick(ShopKeyspace.tables))
     case .snapshot: try useSnapshot()
     // The services' tables make a run several times dearer.
-    case .eraseAccount: if shop.random.oneIn(5) { try eraseAccount() }
+    case .revoke: if bystander == nil { try revoke() }
     case .baseBackup: site.start(.object(["action": "create"]))
     }
     try site.settle()
@@ -139,20 +144,39 @@ public final class OperatorRun {
     cluster.shrink()
   }
 
-  private func eraseAccount() throws {
+  /// Revokes access after a recorded second, and restores that second.
+  private func revoke() throws {
     site.execute(ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 1}"))
-    let emails = ["ada", "bob"].map { "\($0)\(done.count)@example.org" }
-    for email in emails {
-      site.ask(.post, "/api/v1/accounts", .object(["email": .string(email), "password": "a long test phrase"]))
-    }
+    try site.settle()
+    var access = try GrantedAccess(on: site)
+    bystander = access.bystander
+    try site.require(.post, "/snapshots", .object(["name": "access"]))
     try record()
-    guard let moment = moments.last, moment.contents.accounts.isSuperset(of: emails) else {
-      throw OperatorFailure("a sign-up has failed")
+    guard let moment = moments.last else { return }
+    try access.revoke(on: site, random: &shop.random)
+    erased.insert(access.erased.email)
+    if shop.random.oneIn(2) {
+      if shop.random.oneIn(2) { try purgeTombstones(of: ["accounts", "staff"]) }
+      try site.run(.object(["action": "create"]))
     }
-    site.ask(.delete, "/accounts/\(emails[0])")
-    erased.insert(emails[0])
     try site.awaitBackup()
-    if try restorableMoments().contains(where: { $0.seconds == moment.seconds }) { try restoreCluster(to: moment) }
+    try access.checkTables(inSnapshot: "access", of: site, random: &shop.random)
+    guard try restorableMoments().contains(where: { $0.seconds == moment.seconds }) else { return }
+    let undone = shop.random.oneIn(2) ? [] : RevocationKind.allCases.filter { _ in shop.random.oneIn(2) }
+    try restoreCluster(to: moment, undoing: undone) { restored, result in
+      try access.check(restored, result: result, undone: Set(undone))
+      try access.eraseInCopy(restored)
+    }
+  }
+
+  /// As if the next base backup came weeks later.
+  private func purgeTombstones(of tables: [String]) throws {
+    site.execute(tables.map { "ALTER TABLE marquee_strong.\($0) WITH gc_grace_seconds = 0" })
+    cluster.run(seconds: 2)
+    for node in cluster.hosts.indices {
+      site.ask(.post, "/compactions", .object(["keyspace": "marquee_strong"]), node: node)
+    }
+    cluster.run(seconds: 3)
   }
 
   private func useSnapshot() throws {
@@ -209,8 +233,10 @@ public final class OperatorRun {
   }
 
   /// Every other time, a job is started, and a node is killed at some point of it.
-  private func interrupt(_ job: JSON, on site: OperatedCluster) throws {
-    guard shop.random.oneIn(2) else { return }
+  /// - Returns: whether it was.
+  @discardableResult
+  private func interrupt(_ job: JSON, on site: OperatedCluster) throws -> Bool {
+    guard shop.random.oneIn(2) else { return false }
     let node = shop.random.below(site.cluster.hosts.count)
     let epoch = (site.cluster.hosts[node].node?.metadata.snapshot.epoch ?? 0) + UInt32(1 + shop.random.below(10))
     site.start(job, node: node)
@@ -219,6 +245,7 @@ public final class OperatorRun {
     cluster.run(seconds: 1)
     try site.settle()
     cluster.run(seconds: 3)
+    return true
   }
 
   private func restore(_ table: String) throws {
@@ -254,14 +281,18 @@ public final class OperatorRun {
     restores += 1
   }
 
-  private func restoreCluster(to moment: Moment) throws {
+  /// - Parameter check: is given the new cluster, and the result of a restore that was not interrupted.
+  private func restoreCluster(
+    to moment: Moment, undoing undone: [RevocationKind] = [],
+    check: (OperatedCluster, JSON?) throws -> Void = { _, _ in }
+  ) throws {
     let new = newCluster(nodes: shop.pick([1, 1, 3]))
     defer { new.switchOff() }
     try new.settle()
-    let job = JSON.object(["action": "restore", "at_ms": .integer(moment.seconds * 1000)])
-    try interrupt(job, on: new)
+    let job = JSON.object(["action": "restore", "at_ms": .integer(moment.seconds * 1000), "undo": undone.apiJSON])
+    let wasInterrupted = try interrupt(job, on: new)
     if shop.random.oneIn(4) { try new.run(.object(["action": "abandon"]), refusals: ["no restore"]) }
-    try new.run(job, refusals: ["overwrites nothing"])
+    let result = try new.run(job, refusals: ["overwrites nothing"])
     try new.settle()
     let found = ShopKeyspace.contents(of: new)
     try expect(found.schema, moment.contents.schema, "cluster's schema", moment)
@@ -271,7 +302,34 @@ public final class OperatorRun {
     for table in ShopKeyspace.tables {
       try expect(found.tables[table], moment.contents.tables[table], "cluster's table \(table)", moment)
     }
+    try check(new, wasInterrupted ? nil : result)
     restores += 1
+  }
+
+  /// A restored cluster replaces the original. From then on, the target has its erasures and its backups.
+  private func adoptTarget(restoring moment: Moment) throws {
+    let successor = newCluster(nodes: shop.pick([1, 1, 3]))
+    let isContinuous = shop.random.oneIn(2)
+    if isContinuous { successor.cluster.baseBackupIntervalSeconds = 86_400 }
+    defer { successor.switchOff() }
+    try successor.settle()
+    try successor.run(.object(["action": "restore", "at_ms": .integer(moment.seconds * 1000)]))
+    try successor.settle()
+    if let bystander { try successor.require(.delete, "/accounts/\(bystander.email)") }
+    guard try successor.run(.object(["action": "create"]), refusals: ["backup adopt"]) == nil else {
+      throw OperatorFailure("an unadopted cluster has added a backup to the original's target")
+    }
+    try successor.run(.object(["action": "adopt"]))
+    successor.execute(shop.change() + shop.writes())
+    cluster.run(seconds: 4)
+    if let bystander, !cluster.bucket.hasErasure(of: bystander.userID) {
+      throw OperatorFailure("an erasure still waits after the adoption")
+    }
+    let contents = ShopKeyspace.contents(of: successor)
+    if isContinuous { try successor.awaitBackup() } else { try successor.run(.object(["action": "create"])) }
+    let newest = try successor.run(.object(["action": "list"]))?["windows"]?.array?.last?["to_ms"]?.integer ?? 0
+    successor.switchOff()
+    try restoreCluster(to: Moment(seconds: newest / 1000, contents: contents))
   }
 
   private func expect<Value: Equatable>(_ found: Value?, _ wanted: Value?, _ subject: String, _ moment: Moment) throws {
