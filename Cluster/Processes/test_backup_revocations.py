@@ -1,5 +1,8 @@
 """A restored cluster keeps later revocations, and writes to its original's target only once it has adopted it."""
 
+import json
+import time
+
 import backups
 import harness
 from cassandra.auth import PlainTextAuthProvider
@@ -10,6 +13,7 @@ from test_security import password_lines, set_password
 
 ADMINISTRATOR = ("cassandra", "first of them all")
 NEW_PASSWORD = "another long phrase"
+ADD_STAFF = "INSERT INTO marquee_strong.staff (team, name, version, password, roles)"
 
 
 def signs_in(email, password):
@@ -35,8 +39,14 @@ def test_revocations_stay_unless_undone_and_erasures_wait_for_the_adoption(direc
         ada = sign_up(1, "ada@example.org")[1]
         with session(auth_provider=PlainTextAuthProvider(*ADMINISTRATOR)) as opened:
             opened.execute("CREATE ROLE app")
+            opened.execute("ALTER TABLE marquee_strong.staff WITH gc_grace_seconds = 0")
+            for name in ("eve", "fay"):
+                opened.execute(f"{ADD_STAFF} VALUES ('all', '{name}', uuid(), 'hash', {{'support'}}) USING TIMESTAMP 1")
             second = backups.run(cluster, "create", "--to", target)["backups"][0]["at_ms"] // 1000
             opened.execute("DROP ROLE app")
+            # As with a purged tombstone, only the row's absence shows that it was deleted later.
+            opened.execute("DELETE FROM marquee_strong.staff USING TIMESTAMP 2 WHERE team = 'all' AND name = 'eve'")
+            wait_until(lambda: time.time() > second + 2, 10, "the next backup begins later")
         change = {"password": PASSWORD, "new_password": NEW_PASSWORD}
         assert ask(1, "PUT", "/password", change, ada["access_token"])[0] == 204
         backups.run(cluster, "create", "--to", target)
@@ -61,6 +71,8 @@ def test_revocations_stay_unless_undone_and_erasures_wait_for_the_adoption(direc
         assert "Kept later revocations of CQL roles: app (dropped)" in printed and f"backup adopt {target}" in printed
         assert not signs_in("ada@example.org", PASSWORD) and signs_in("ada@example.org", NEW_PASSWORD)
         assert "app" not in roles()
+        members = json.loads(command(cluster, "staff", "list", "--json"))["members"]
+        assert [member["name"] for member in members] == ["fay"]
 
         command(cluster, "account", "erase", "ada@example.org")
         assert "its erasures wait" in command(cluster, "doctor")

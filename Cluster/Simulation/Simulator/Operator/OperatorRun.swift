@@ -156,7 +156,9 @@ public final class OperatorRun {
     try access.revoke(on: site, random: &shop.random)
     erased.insert(access.erased.email)
     if shop.random.oneIn(2) {
-      if shop.random.oneIn(2) { try purgeTombstones(of: ["accounts", "staff"]) }
+      // As if the base backup came weeks later, so that the restore also looks for rows that it lacks.
+      let tables = shop.random.oneIn(2) ? ["accounts", "staff"] : []
+      site.execute(tables.map { "ALTER TABLE marquee_strong.\($0) WITH gc_grace_seconds = 0" })
       try site.run(.object(["action": "create"]))
     }
     try site.awaitBackup()
@@ -167,16 +169,6 @@ public final class OperatorRun {
       try access.check(restored, result: result, undone: Set(undone))
       try access.eraseInCopy(restored)
     }
-  }
-
-  /// As if the next base backup came weeks later.
-  private func purgeTombstones(of tables: [String]) throws {
-    site.execute(tables.map { "ALTER TABLE marquee_strong.\($0) WITH gc_grace_seconds = 0" })
-    cluster.run(seconds: 2)
-    for node in cluster.hosts.indices {
-      site.ask(.post, "/compactions", .object(["keyspace": "marquee_strong"]), node: node)
-    }
-    cluster.run(seconds: 3)
   }
 
   private func useSnapshot() throws {

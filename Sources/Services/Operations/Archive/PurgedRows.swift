@@ -28,20 +28,23 @@ public struct PurgedRows {
           // A chunk that cannot be read proves nothing. The scan for later writes reports it.
           loaded = try? await rows(in: names)
         }
-        for entry in partition.entries where entry.kind == .row {
-          let key = RowKey(entry, of: partition.key)
-          if loaded?.contains(key) == false, try entry.row().isLive(nowInSeconds: 0) { visit(key) }
-        }
+        for key in try Self.liveRows(of: partition) where loaded?.contains(key) == false { visit(key) }
       }
       cursor = page.hasMore ? page.end(isReversed: false) : nil
     } while cursor != nil
+  }
+
+  private static func liveRows(of partition: Partition) throws -> [RowKey] {
+    try partition.entries.filter { try $0.kind == .row && $0.row().isLive(nowInSeconds: 0) }.map {
+      RowKey($0, of: partition.key)
+    }
   }
 
   private func rows(in names: [String]) async throws -> Set<RowKey> {
     var rows: Set<RowKey> = []
     for name in names {
       for partition in try await target.get(BackupTarget.key(ofChunk: name), RowChunk.partitions) {
-        for entry in partition.entries where entry.kind == .row { rows.insert(RowKey(entry, of: partition.key)) }
+        rows.formUnion(try Self.liveRows(of: partition))
       }
     }
     return rows
