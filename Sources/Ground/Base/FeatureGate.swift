@@ -83,7 +83,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .refreshRetries: (6, "Retries of a refresh that void the earlier answer")
     case .orderedEdits: (6, "Edits of titles that are always ordered, and large versions that share chunks")
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")
-    case .keptRevocations: (6, "Revocations that a restore keeps")
+    case .keptRevocations: (6, "Undoing revocations in a restore")
     case .episodeLicensors: (6, "Viewing sums for each episode")
     }
   }
