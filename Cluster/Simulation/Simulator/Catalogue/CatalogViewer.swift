@@ -9,16 +9,22 @@ final class CatalogViewer {
     var isWatched = false
   }
 
+  /// The episode that a title's bookmark is in, and when it came there.
+  private struct Bookmark {
+    let episode: String
+    let at: Int64
+  }
+
   private static let downloadMilliseconds: Int64 = 30 * 86_400_000
 
   let rows: [String]
   private let account: ViewerAccount
   private let viewer: CatalogModel.Viewer
   private var random: SeededGenerator
-  /// By title, then by episode or film.
-  private var progress: [String: [String: Progress]] = [:]
-  /// By series, the episode that was played last.
-  private var lastEpisodes: [String: String] = [:]
+  /// By episode or film, whichever series it is in.
+  private var progress: [String: Progress] = [:]
+  /// By series.
+  private var bookmarks: [String: Bookmark] = [:]
   private var usesHeartbeat = false
   /// Download IDs by video ID.
   private var downloads: [String: String] = [:]
@@ -105,8 +111,11 @@ final class CatalogViewer {
     let page = try ask(probe, "title", id)
     try probe.expect(page, "the page of \(probe.described(id))", isGranted: model.sees(viewer, id, at: probe.now))
     guard page.isSuccess else { return nil }
+    // A bookmark follows its episode to another series, unless that has a newer one.
+    let candidates = bookmarks.filter { $0.key == title || model.series(of: $0.value.episode) == title }
+    bookmarks[title] = candidates.values.max { $0.at < $1.at }
     let expected = (model[title].episodes ?? []).filter { model.sees(viewer, $0, at: probe.now) }.map { id in
-      let own = progress[title]?[id] ?? Progress()
+      let own = progress[id] ?? Progress()
       return model.plays(viewer, id, at: probe.now) ? "\(id) true \(own.position) \(own.isWatched)" : "\(id) false"
     }
     let listed = (page.json["episodes"]?.array ?? []).map { episode in
@@ -119,11 +128,14 @@ final class CatalogViewer {
 
   /// Each removal is allowed whatever the title's state.
   func forget(_ title: String, _ probe: CatalogProbe) throws {
+    // Until their new series is opened, the positions of episodes that have moved are stored under this one.
+    for series in SimulatedEditor.series { _ = try checkPage(series, probe) }
     for operation in ["removeFromMyList", "removeRating", "removeFromContinueWatching", "removeFromHistory"] {
       try ask(probe, operation, title)
     }
-    progress[title] = nil
-    lastEpisodes[title] = nil
+    let episodes = probe.model[title].episodes ?? []
+    for id in episodes { progress[id] = nil }
+    bookmarks = bookmarks.filter { $0.key != title && !episodes.contains($0.value.episode) }
   }
 
   // MARK: Playing
@@ -139,13 +151,13 @@ final class CatalogViewer {
     let url = answer.json["manifests"]?["hls"]?.string ?? ""
     try probe.expect(url.hasSuffix("/\(model[played].encode ?? "")"), "\(played) plays another encode")
     let resumed = answer.json["bookmarks"]?["resume_position_ms"]?.integer ?? -1
-    try probe.expect(resumed == (progress[title]?[played]?.position ?? 0), "\(played) resumes at \(resumed)")
+    try probe.expect(resumed == (progress[played]?.position ?? 0), "\(played) resumes at \(resumed)")
     let episodes = model[title].episodes ?? []
     let isPlayable = { [viewer] in model.plays(viewer, $0, at: probe.now) }
     if id == title, !episodes.isEmpty {
-      let isBegun =
-        lastEpisodes[title].flatMap { progress[title]?[$0] }.map { $0.position > 0 || !$0.isWatched } == true
-      let rest = episodes.drop { $0 != lastEpisodes[title] }.dropFirst(isBegun ? 0 : 1)
+      let last = bookmarks[title]?.episode
+      let isBegun = last.flatMap { progress[$0] }.map { $0.position > 0 || !$0.isWatched } == true
+      let rest = episodes.drop { $0 != last }.dropFirst(isBegun ? 0 : 1)
       let expected = (rest + episodes).first(where: isPlayable)
       try probe.expect(played == expected && offered == expected, "Play starts \(played), not \(expected ?? "")")
     }
@@ -168,9 +180,9 @@ final class CatalogViewer {
     let answer = try ask(probe, usesHeartbeat ? "playbackHeartbeat" : "playbackPosition", body: report)
     try probe.expect(
       answer.isSuccess && answer.json["position_problem"] == nil, "a position is refused: \(answer.text)")
-    let isWatched = isCompleted || progress[title]?[id]?.isWatched == true
-    progress[title, default: [:]][id] = Progress(position: isCompleted ? 0 : position, isWatched: isWatched)
-    lastEpisodes[title] = id
+    let isWatched = isCompleted || progress[id]?.isWatched == true
+    progress[id] = Progress(position: isCompleted ? 0 : position, isWatched: isWatched)
+    bookmarks[title] = Bookmark(episode: id, at: probe.client.now)
   }
 
   func mark(_ id: String, isWatched: Bool, _ probe: CatalogProbe) throws {
@@ -181,8 +193,8 @@ final class CatalogViewer {
       answer, "a mark on \(probe.described(id))",
       isGranted: series != nil && probe.model.plays(viewer, id, at: probe.now))
     guard let series, answer.isSuccess else { return }
-    progress[series, default: [:]][id] = Progress(isWatched: isWatched)
-    if isWatched, next == id { lastEpisodes[series] = id }
+    progress[id] = Progress(isWatched: isWatched)
+    if isWatched, next == id { bookmarks[series] = Bookmark(episode: id, at: probe.client.now) }
   }
 
   /// Reports of what the viewer may play must count.
