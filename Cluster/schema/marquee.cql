@@ -55,7 +55,8 @@ CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id
   BOOLEAN, updated_at TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
 
 -- Where a profile left each episode, for two years, unless the series' bookmark is newer. A row with an empty
--- episode_id says that the series' viewing history has been copied here.
+-- episode_id says that the viewing history and other series' rows have been copied here. Its position_ms is a hash of
+-- the series' episodes at that time.
 CREATE TABLE IF NOT EXISTS episode_positions (profile_id UUID, series_id TEXT, episode_id TEXT, position_ms BIGINT,
   is_watched BOOLEAN, PRIMARY KEY ((profile_id), series_id, episode_id)) WITH default_time_to_live = 63072000;
 
@@ -126,7 +127,8 @@ CREATE TABLE IF NOT EXISTS track_changes (queue INT, video_id TEXT, type TEXT, t
 CREATE TABLE IF NOT EXISTS dubs (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track));
 
 -- The audio and subtitle tracks of a title's source that an editor has removed or replaced. Encodes leave them out.
-CREATE TABLE IF NOT EXISTS removed_tracks (video_id TEXT, type TEXT, track TEXT, PRIMARY KEY ((video_id), type, track));
+CREATE TABLE IF NOT EXISTS removed_tracks (video_id TEXT, type TEXT, track TEXT, PRIMARY KEY ((video_id), type,
+  track));
 
 -- The intro and credits that were detected in an episode, and an editor's decision on each, as JSON.
 CREATE TABLE IF NOT EXISTS marker_detections (video_id TEXT PRIMARY KEY, results TEXT, intro_decision TEXT,
@@ -151,7 +153,7 @@ CREATE TABLE IF NOT EXISTS episodes (series_id TEXT, season_number INT, episode_
 -- What editors know of a title besides the core, as JSON: its state and start, translations and markers.
 CREATE TABLE IF NOT EXISTS publications (video_id TEXT PRIMARY KEY, details TEXT);
 
--- A title's earlier versions as JSON, by their digest, for 400 days.
+-- A title's earlier versions, by their digest, for 400 days. title is their JSON, or the digests of its chunks.
 CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT,
   PRIMARY KEY ((video_id), version)) WITH default_time_to_live = 34560000;
 

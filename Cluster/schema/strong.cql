@@ -27,11 +27,11 @@ CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUI
   default_time_to_live = 660 AND gc_grace_seconds = 10800;
 
 -- One account's decisions, in one order: version is new with each change, which names the one before. By kind, a row is
--- a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock that it has
--- opened), a stream (with its lease and the plan that it began with), a download, a returned download that still counts
--- (all three until held_until), or a profile. leaving is the email address's digest while the account is being erased.
--- A metered stream has its unreserved bytes in turn, and its end in used_at. A download has the expiry of its URLs in
--- used_at, and a session the start of its profile's rest in held_until.
+-- a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial number;
+-- lock_id the profile lock that it has opened), a stream (with its lease and the plan that it began with), a download,
+-- a returned download that still counts (all three until held_until), or a profile. leaving is the email address's
+-- digest while the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
+-- A download has the expiry of its URLs in used_at, and a session the start of its profile's rest in held_until.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN
   STATIC, leaving TEXT STATIC, kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP,
   used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY
@@ -84,6 +84,14 @@ CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, con
 -- The lease of the node that detects a series' intros and credits.
 CREATE TABLE IF NOT EXISTS marker_leases (series_id TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until
   TIMESTAMP);
+
+-- Orders the edits of titles and of artwork: a lease, the last edit's timestamp, and its ID while it is unfinished.
+CREATE TABLE IF NOT EXISTS edit_journals (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP,
+  written_at BIGINT, edit_id UUID, part_count INT);
+
+-- The writes of an unfinished edit, for at most 30 days.
+CREATE TABLE IF NOT EXISTS edit_parts (edit_id UUID, part INT, content BLOB, PRIMARY KEY ((edit_id), part)) WITH
+  default_time_to_live = 2592000;
 
 -- The edge caches, in one partition (scope is 'all'). record is JSON, and key is the edge's own secret. Each change
 -- sets version, and changes names the edges of the latest ones.
@@ -174,11 +182,3 @@ CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
 
 -- A row for each node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
-
--- Orders the edits of titles and of artwork: a lease, the last edit's timestamp, and its ID while it is unfinished.
-CREATE TABLE IF NOT EXISTS edit_journals (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP,
-  written_at BIGINT, edit_id UUID, part_count INT);
-
--- The writes of an unfinished edit, for at most 30 days.
-CREATE TABLE IF NOT EXISTS edit_parts (edit_id UUID, part INT, content BLOB, PRIMARY KEY ((edit_id), part)) WITH
-  default_time_to_live = 2592000;
