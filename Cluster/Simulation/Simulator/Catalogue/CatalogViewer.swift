@@ -51,6 +51,9 @@ final class CatalogViewer {
       operation, [id], query: body == nil ? query.map { "?profile_id=\(profile)\($0)" } ?? "" : "",
       body: body?.adding([JSON.Member("profile_id", .string(profile))]),
       token: probe.client.token(of: "\(account.user)"))
+    probe.client.site.cluster.log.debug(
+      "a viewer's request",
+      ["profile": profile, "operation": operation, "id": id, "body": body?.text ?? "", "status": "\(answer.status)"])
     try probe.checkForLeaks(in: answer, of: operation, to: [viewer])
     return answer
   }
