@@ -67,10 +67,7 @@ public struct EpisodePositions {
     let latest = spawner.begin {
       try await session.read(ViewingTable.latestViewings(of: profileID, limit: Self.latestViewings))
     }
-    var stored = SeriesProgress()
-    for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(series.id)]) {
-      stored.entries[row.episodeID] = row.entry
-    }
+    var stored = try await self.stored(under: series.id, profileID)
     let search = stored.entries.removeValue(forKey: Self.searchMark)
     var progress = stored
     let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
@@ -95,6 +92,14 @@ public struct EpisodePositions {
 
   public func all(of profileID: UUID) async throws -> [EpisodePosition] {
     try await read(Self.select, [.uuid(profileID)]).filter { $0.episodeID != Self.searchMark }
+  }
+
+  private func stored(under seriesID: String, _ profileID: UUID) async throws -> SeriesProgress {
+    var stored = SeriesProgress()
+    for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(seriesID)]) {
+      stored.entries[row.episodeID] = row.entry
+    }
+    return stored
   }
 
   private func read(_ text: String, _ values: [CQLValue]) async throws -> [EpisodePosition] {
@@ -163,6 +168,11 @@ public struct EpisodePositions {
     }
     // A series that the profile has only looked at leaves no trace.
     guard !progress.entries.isEmpty || progress.bookmark != nil else { return }
+    if !moved.positions.isEmpty || !moved.bookmarks.isEmpty {
+      // A removal of this series from the history hides older copies. Then the search is repeated each time.
+      let written = try await self.stored(under: series.id, profileID)
+      guard progress.entries.allSatisfy({ written[$0.key].timestamp >= $0.value.timestamp }) else { return }
+    }
     let timestamp = session.nextTimestamp()
     try await write([
       Self.insertSearchMark(digest: series.episodesDigest, of: series.id, profileID, timestamp: timestamp)
