@@ -7,6 +7,7 @@ final class CatalogViewer {
   private struct Progress {
     var position: Int64 = 0
     var isWatched = false
+    var at: Int64 = 0
   }
 
   /// The episode that a title's bookmark is in, and when it came there.
@@ -21,8 +22,10 @@ final class CatalogViewer {
   private let account: ViewerAccount
   private let viewer: CatalogModel.Viewer
   private var random: SeededGenerator
-  /// By episode or film, whichever series it is in.
-  private var progress: [String: Progress] = [:]
+  /// By the title that it is stored under, then by episode or film.
+  private var stored: [String: [String: Progress]] = [:]
+  /// By series, when it was last removed from the history.
+  private var removedAt: [String: Int64] = [:]
   /// By series.
   private var bookmarks: [String: Bookmark] = [:]
   private var usesHeartbeat = false
@@ -39,6 +42,9 @@ final class CatalogViewer {
         + " VALUES (\(account.user), \(account.profile), '\(level)')",
     ]
   }
+
+  /// The newest, whichever series it was in.
+  private func progress(_ id: String) -> Progress? { stored.values.compactMap { $0[id] }.max { $0.at < $1.at } }
 
   @discardableResult
   private func ask(
@@ -114,11 +120,14 @@ final class CatalogViewer {
     let page = try ask(probe, "title", id)
     try probe.expect(page, "the page of \(probe.described(id))", isGranted: model.sees(viewer, id, at: probe.now))
     guard page.isSuccess else { return nil }
+    for id in model[title].episodes ?? [] {
+      if let own = progress(id), own.at > removedAt[title, default: 0] { stored[title, default: [:]][id] = own }
+    }
     // A bookmark follows its episode to another series, unless that has a newer one.
     let candidates = bookmarks.filter { $0.key == title || model.series(of: $0.value.episode) == title }
     bookmarks[title] = candidates.values.max { $0.at < $1.at }
     let expected = (model[title].episodes ?? []).filter { model.sees(viewer, $0, at: probe.now) }.map { id in
-      let own = progress[id] ?? Progress()
+      let own = progress(id) ?? Progress()
       return model.plays(viewer, id, at: probe.now) ? "\(id) true \(own.position) \(own.isWatched)" : "\(id) false"
     }
     let listed = (page.json["episodes"]?.array ?? []).map { episode in
@@ -131,13 +140,13 @@ final class CatalogViewer {
 
   /// Each removal is allowed whatever the title's state.
   func forget(_ title: String, _ probe: CatalogProbe) throws {
-    // Until their new series is opened, the positions of episodes that have moved are stored under this one.
-    for series in SimulatedEditor.series { _ = try checkPage(series, probe) }
     for operation in ["removeFromMyList", "removeRating", "removeFromContinueWatching", "removeFromHistory"] {
       try ask(probe, operation, title)
     }
     let episodes = probe.model[title].episodes ?? []
-    for id in episodes { progress[id] = nil }
+    stored[title] = nil
+    stored = stored.mapValues { $0.filter { !episodes.contains($0.key) } }
+    removedAt[title] = probe.client.now
     bookmarks = bookmarks.filter { $0.key != title && !episodes.contains($0.value.episode) }
   }
 
@@ -154,12 +163,12 @@ final class CatalogViewer {
     let url = answer.json["manifests"]?["hls"]?.string ?? ""
     try probe.expect(url.hasSuffix("/\(model[played].encode ?? "")"), "\(played) plays another encode")
     let resumed = answer.json["bookmarks"]?["resume_position_ms"]?.integer ?? -1
-    try probe.expect(resumed == (progress[played]?.position ?? 0), "\(played) resumes at \(resumed)")
+    try probe.expect(resumed == (progress(played)?.position ?? 0), "\(played) resumes at \(resumed)")
     let episodes = model[title].episodes ?? []
     let isPlayable = { [viewer] in model.plays(viewer, $0, at: probe.now) }
     if id == title, !episodes.isEmpty {
       let last = bookmarks[title]?.episode
-      let isBegun = last.flatMap { progress[$0] }.map { $0.position > 0 || !$0.isWatched } == true
+      let isBegun = last.flatMap { progress($0) }.map { $0.position > 0 || !$0.isWatched } == true
       let rest = episodes.drop { $0 != last }.dropFirst(isBegun ? 0 : 1)
       let expected = (rest + episodes).first(where: isPlayable)
       try probe.expect(played == expected && offered == expected, "Play starts \(played), not \(expected ?? "")")
@@ -183,8 +192,9 @@ final class CatalogViewer {
     let answer = try ask(probe, usesHeartbeat ? "playbackHeartbeat" : "playbackPosition", body: report)
     try probe.expect(
       answer.isSuccess && answer.json["position_problem"] == nil, "a position is refused: \(answer.text)")
-    let isWatched = isCompleted || progress[id]?.isWatched == true
-    progress[id] = Progress(position: isCompleted ? 0 : position, isWatched: isWatched)
+    let isWatched = isCompleted || progress(id)?.isWatched == true
+    stored[title, default: [:]][id] = Progress(
+      position: isCompleted ? 0 : position, isWatched: isWatched, at: probe.client.now)
     bookmarks[title] = Bookmark(episode: id, at: probe.client.now)
   }
 
@@ -196,7 +206,7 @@ final class CatalogViewer {
       answer, "a mark on \(probe.described(id))",
       isGranted: series != nil && probe.model.plays(viewer, id, at: probe.now))
     guard let series, answer.isSuccess else { return }
-    progress[id] = Progress(isWatched: isWatched)
+    stored[series, default: [:]][id] = Progress(isWatched: isWatched, at: probe.client.now)
     if isWatched, next == id { bookmarks[series] = Bookmark(episode: id, at: probe.client.now) }
   }
 
