@@ -180,7 +180,7 @@ def test_a_full_disk_is_a_write_failure_and_reads_go_on(directory):
     if mounted.returncode != 0:
         raise Skipped("mounting a tmpfs is not allowed here")
     try:
-        with running_cluster(directory, configuration=GROUP), session() as opened:
+        with running_cluster(directory, configuration=""), session() as opened:
             opened.execute(KEYSPACE % 1)
             opened.execute("CREATE TABLE t.blobs (k int PRIMARY KEY, v blob)")
             fill_and_make_room(opened, small / "ballast")
