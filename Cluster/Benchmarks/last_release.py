@@ -29,6 +29,8 @@ WORKLOADS = {
     "point read": ("kv.rn", "read", 100_000),
     "conditional write": (conditional.SCRIPT, "run", 20_000),
 }
+# Both releases get it, since their defaults may differ.
+SYNCED = "durability: group\n"
 MAX_RATIOS = {"point write": 0.7, large.OVERWRITE.name: 0.85, large.RANDOM_READ.name: 0.7}
 
 
@@ -55,7 +57,7 @@ def running(directory: Path, peers: str, binary: Path, network: str) -> Iterator
     harness.NETWORK = network
     directory.mkdir()
     latte = Latte(peers, directory, [address(node) for node in (1, 2, 3)], "QUORUM")
-    side = Side(Cluster(directory / "cluster", 3), latte)
+    side = Side(Cluster(directory / "cluster", 3, SYNCED), latte)
     try:
         side.cluster.up()
         for script in ("kv.rn", conditional.SCRIPT):
@@ -103,7 +105,7 @@ def compared(name: str, costs: list[list[float]]) -> Bar:
 def single_node(bench: large.Bench, part: str, binary: Path, network: str) -> Iterator[large.Server]:
     harness.MARQUEE = binary
     harness.NETWORK = network
-    with bench.marquee(f"{part}-{network}") as (_, server):
+    with bench.marquee(f"{part}-{network}", SYNCED) as (_, server):
         try:
             fill(server, part)
             yield server
