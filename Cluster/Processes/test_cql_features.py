@@ -128,9 +128,7 @@ def test_the_driver_and_cqlsh_round_trip_types_and_counters(directory):
         refusals(opened)
         clients = opened.execute("SELECT driver_name FROM system_views.clients")
         assert any("Python" in client.driver_name for client in clients)
-        assert opened.execute("SELECT value FROM system_views.settings WHERE name = 'durability'").one() == (
-            "group",
-        )
+        assert opened.execute("SELECT value FROM system_views.settings WHERE name = 'durability'").one() == ("group",)
 
 
 def refusals(opened):

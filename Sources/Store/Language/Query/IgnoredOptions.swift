@@ -28,7 +28,9 @@ enum IgnoredOptions {
 
   /// - Parameter options: as `TableOptionsChange.others`.
   private static func warnings(ofTable options: [String: String]) -> [String] {
-    var ignored = options.filter { !$0.value.isEmpty && !["speculative_retry", "allow_auto_snapshot"].contains($0.key) }
+    var ignored = options.filter {
+      !$0.value.isEmpty && !["speculative_retry", "allow_auto_snapshot"].contains($0.key)
+    }
     // That is the default under this strategy.
     if ignored["compaction"]?.contains("LeveledCompactionStrategy") == true, ignored["bloom_filter_fp_chance"] == "0.1"
     {

@@ -31,11 +31,11 @@ import World
       session: AvailableSession(session: session, clock: loop.clock),
       shelf: Shelf(clock: loop.clock),
       converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work"),
-      world: loop.world, featureLevel: { .newest }
-    ) { id in
-      if id == "draft" { throw Problem.notFound() }
-      return WebResponse(200, contentType: "image/svg+xml", bytes: Array("drawn".utf8))
-    }
+      world: loop.world, featureLevel: { .newest },
+      drawnPoster: { id in
+        if id == "draft" { throw Problem.notFound() }
+        return WebResponse(200, contentType: "image/svg+xml", bytes: Array("drawn".utf8))
+      })
     site = Site(RouteTable(service.routes), loop: loop)
     for statement in schema + ["INSERT INTO marquee.videos (video_id) VALUES ('a')"] {
       #expect(bed.error(statement) == "")
