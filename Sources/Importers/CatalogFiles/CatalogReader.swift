@@ -17,6 +17,7 @@ public final class CatalogReader {
 
   private static let maxRecords = Shelf.maxEntries
   private static let maxProblems = 1000
+  private static let maxRenameBytes = 64 << 20
   private static let listNames: Set = [
     "titles", "movies", "films", "shows", "series", "items", "data", "results", "records", "rows", "catalog",
     "catalogue", "videos",
@@ -32,6 +33,7 @@ public final class CatalogReader {
   private var genres: GenreSpellings
   private(set) var ids: Set<String> = []
   private var recordCount = 0
+  private let renames = EpisodeRenames()
 
   /// - Parameters:
   ///   - makesIDs: whether a title without an ID gets one from its name and year.
@@ -117,7 +119,7 @@ public final class CatalogReader {
       let builder = TitleBuilder(
         columns: columns, conventions: conventions, warnings: warnings,
         keepsNulls: record.hasExplicitNulls || conventions.clearsEmpty)
-      let json = genres.unify(try builder.title(record, plan: plan), line: record.line)
+      let json = renames.applied(to: genres.unify(try builder.title(record, plan: plan), line: record.line))
       let title = try Self.checked(json)
       let utf8 = json.utf8
       guard utf8.count <= TitleLimits.maxTextBytes else {
@@ -128,6 +130,7 @@ public final class CatalogReader {
           "As JSON, the title is over the limit of 1 MiB. It is refused unless the catalogue has it at that size.",
           line: record.line, example: title.id)
       }
+      if let seriesID = title.seriesID, !ids.contains(seriesID) { try noteRename(in: json) }
       if !ids.insert(title.id).inserted {
         warnings.add(
           "An earlier title has the same ID. The later one changes it.", line: record.line, example: title.id)
@@ -143,6 +146,14 @@ public final class CatalogReader {
     }
   }
 
+  /// A node does the same, but the series may reach it in another request.
+  private func noteRename(in row: JSON) throws(Refusal) {
+    guard renames.byteCount <= Self.maxRenameBytes else {
+      throw Refusal("Over 64 MiB of edited episodes come before their series. Move the series' rows to the top.")
+    }
+    renames.note(row)
+  }
+
   /// Nil for a rating that is understood.
   public static func warning(aboutRating rating: String, country: String? = nil) -> String? {
     guard Maturity(understanding: rating, country: country) == nil else { return nil }
@@ -155,7 +166,9 @@ public final class CatalogReader {
     if let rating = title.rating {
       warnings += warning(aboutRating: rating).map { [$0] } ?? []
     } else if title.ratings.contains(where: { Maturity(rating: $0.value, country: $0.key) == .adult }) {
-      warnings.append("The title is for adults in some countries. Without maturity_rating, teenagers elsewhere see it.")
+      warnings.append(
+        "The title is for adults in some countries, but the row has no maturity_rating. Unless the catalogue has one,"
+          + " teenagers elsewhere see it.")
     }
     return Set(warnings).sorted()
   }

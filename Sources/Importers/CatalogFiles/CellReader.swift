@@ -72,7 +72,7 @@ struct CellReader {
     if case .unreadable(let what) = cell { throw Mismatch(message: "The cell has \(what).") }
     guard cell.shown != nil else { return nil }
     switch target.field {
-    case .id, .trailer, .episodeOf: return .string(try identifier())
+    case .id, .trailer, .episodeOf, .listedAs: return .string(try identifier())
     case .title: return .string(Self.oneLine(try text()))
     case .synopsis: return .string(Self.prose(try text()))
     case .rating: return .string(try rating())
@@ -286,7 +286,8 @@ struct CellReader {
     return try wholeNumber(number, expectation)
   }
 
-  private func list() throws(Mismatch) -> JSON {
+  /// Only `[]` and `{}` are an empty list. Other cells without a name, such as `;`, count as empty cells.
+  private func list() throws(Mismatch) -> JSON? {
     var names: [JSON] = []
     let items = if let items = json?.array { items } else { TypedList.items(try text().withoutPadding) }
     for item in items {
@@ -296,7 +297,8 @@ struct CellReader {
       let reader = CellReader(target: target, cell: .value(name), conventions: conventions, warn: warn)
       names.append(.string(Self.oneLine(try reader.text()).withoutPadding))
     }
-    return .array(names)
+    let isNoValue = names.isEmpty && !conventions.clearsEmpty && word != "[]" && word != "{}"
+    return isNoValue ? nil : .array(names)
   }
 
   private func structure() throws(Mismatch) -> JSON {

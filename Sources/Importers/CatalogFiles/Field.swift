@@ -17,6 +17,7 @@ enum Field: String, CaseIterable {
   case otherLicensors = "other_licensors"
   case isAnnounced = "is_announced"
   case episodeOf = "episode_of"
+  case listedAs = "listed_as"
   /// A flag, which becomes a maturity rating.
   case adult
 
@@ -56,7 +57,7 @@ enum Field: String, CaseIterable {
     case .licensor: "licenser licencor rightsholder rightsowner lizenzgeber"
     case .adult: "isadult adultonly adultsonly adultcontent"
     case .popularity, .state, .artwork, .ratings, .translations, .markers, .episodes, .trailer, .otherLicensors,
-      .isAnnounced, .episodeOf:
+      .isAnnounced, .episodeOf, .listedAs:
       ""
     }
   }

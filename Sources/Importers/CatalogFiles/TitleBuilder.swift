@@ -1,15 +1,15 @@
 // Builds a title's JSON from a record's cells.
 
 import Base
+import Catalog
 import Records
 import Viewers
 
 struct TitleBuilder {
   static let idOffer = "To make IDs from the names, pass --make-ids."
-  private static let adultRating: JSON = "18+"
   /// A larger object is passed on as it is, and refused by the title's checks.
   private static let maxMembers = 1000
-  private static let neverCleared: Set<Field> = [.id, .title, .type, .state, .episodeOf, .adult]
+  private static let neverCleared: Set<Field> = [.id, .title, .type, .state, .episodeOf, .listedAs, .adult]
   private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
   private static let nestedNames: [Field: [String]] = [
     .episodes: ["season_number", "episode_number", "episode_id", "title", "synopsis", "duration_ms"],
@@ -39,7 +39,7 @@ struct TitleBuilder {
       }
       do {
         guard let value = try reader.value(), !Self.isMilderRating(value, target, in: title) else { continue }
-        if target.field == .adult, title[Field.adult.member] == .bool(true) { continue }
+        if target.field == .adult, value == .bool(false) { continue }
         title = Self.merging(
           target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
       } catch {
@@ -50,7 +50,7 @@ struct TitleBuilder {
         reader.warn("\(error.message) The value is left out.")
       }
     }
-    title = derivingFromName(Self.applyingAdultFlag(title), plan: plan, line: record.line)
+    title = derivingFromName(title, plan: plan, line: record.line)
     // The catalogue may have the title already, so only a row without an ID must have a name.
     let field = conventions.makesIDs ? Field.title : .id
     if title[Field.id.member] == nil {
@@ -69,6 +69,9 @@ struct TitleBuilder {
     var title = title
     for case (let cell, let target?) in zip(record.cells, plan.targets) where cell.shown == nil {
       let isExplicit = cell == .value(.array([])) || (record.hasExplicitNulls && cell == .value(.null))
+      if isExplicit, target.field == .title, title[Field.title.member] == nil {
+        warnings.add("A title's name cannot be cleared, so it is kept.", line: record.line)
+      }
       guard isExplicit || conventions.clearsEmpty, !target.isVague, !Self.neverCleared.contains(target.field) else {
         continue
       }
@@ -92,30 +95,16 @@ struct TitleBuilder {
     // An export has no year for a title without one, but always a state, and must import unchanged.
     let isExport = plan.targets.contains { $0?.field == .state && $0?.isVague == false }
     if !plan.has(.year), !isExport, let dated = CatalogName.splittingYear(name) {
-      warnings.add("The year is taken out of the name. To keep it there, add a year column.", line: line, example: name)
+      warnings.add(
+        "The year is taken out of the name, unless it is an episode's. To keep it there, add a year column.",
+        line: line, example: name)
+      title = Self.merging(.string(name), at: [ImportLine.datedTitle], title)
       name = dated.name
       title = Self.merging(.object(["title": .string(name), "release_year": .integer(dated.year)]), at: [], title)
     }
     guard conventions.makesIDs, title[Field.id.member] == nil else { return title }
     let id = CatalogName.id(name: name, year: title[Field.year.member]?.integer)
     return Self.merging(.string(id), at: [Field.id.member], title)
-  }
-
-  /// The flag overrides every milder rating, also those by country.
-  private static func applyingAdultFlag(_ title: JSON) -> JSON {
-    guard let isAdult = title[Field.adult.member]?.bool else { return title }
-    var result = JSON.object((title.members ?? []).filter { $0.key != Field.adult.member })
-    guard isAdult else { return result }
-    if Maturity(rating: title[Field.rating.member]?.string) < .adult {
-      result = merging(adultRating, at: [Field.rating.member], result)
-    }
-    // The catalogue may have milder ones.
-    if title[Field.ratings.member] == nil { result = merging(.null, at: [Field.ratings.member], result) }
-    for rating in (title[Field.ratings.member]?.members ?? []).prefix(maxMembers)
-    where Maturity(rating: rating.value.string, country: rating.key) < .adult {
-      result = merging(adultRating, at: [Field.ratings.member, rating.key], result)
-    }
-    return result
   }
 
   /// The strictest of several rating columns counts.

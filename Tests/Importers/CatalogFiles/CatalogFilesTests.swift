@@ -69,6 +69,25 @@ struct Reading {
         == [#"{"video_id":"a","maturity_rating":"R","ratings":{"DE":null},"translations":{"de":null}}"#])
   }
 
+  @Test(arguments: [#"";""#, #"" , ""#, #"[""]"#, "[null]", #""['']""#])
+  func aListWithoutNamesIsAnEmptyCell(value: String) throws {
+    let line = #"{"id":"a","genres":\#(value),"cast":"[]"}"#
+    #expect(try Reading(line).titles.map(\.text) == [#"{"video_id":"a","cast":[]}"#])
+    #expect(try Reading(line, clearsEmpty: true).titles.first?["genres"]?.array == [])
+  }
+
+  @Test func aNullNameHasAWarning() throws {
+    #expect(try Reading(#"{"id":"a","title":null}"#).warnings == ["A title's name cannot be cleared, so it is kept."])
+  }
+
+  @Test func anEditedRowRenamesItsEpisodeInALaterList() throws {
+    let row = #"{"video_id":"e","title":"New","state":"live","episode_of":"s","listed_as":"x1-x2"}"#
+    let series = #"{"video_id":"s","episodes":[{"episode_id":"e","title":"Old"}]}"#
+    let rows = try [row, series].map { CatalogCSV.row(try JSON(parsing: $0)) }
+    let titles = try Reading(CatalogCSV.header, rows[0], rows[1]).titles
+    #expect(titles.first?["listed_as"] == "x1-x2" && titles.last?["episodes"]?[0]?["title"] == "New")
+  }
+
   @Test func aSeriesPastTheLimitGoesToTheNodeWithAWarning() throws {
     let synopsis = String(repeating: "a", count: 16_000)
     let episodes = (1...70).map { #"{"season":1,"episode":\#($0),"id":"e\#($0)","title":"E","plot":"\#(synopsis)"}"# }

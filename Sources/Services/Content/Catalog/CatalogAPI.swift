@@ -18,9 +18,20 @@ public struct TitleVersion: APIListItem, Sendable {
   }
 }
 
+public struct ExportedTitle: APIObject {
+  public static var blank: Self { Self() }
+  private var title = Title.blank
+  private var listedAs: String?
+
+  public mutating func list(_ field: inout APIFields) {
+    title.list(&field)
+    field(ListedTexts.field, &listedAs, "For an episode: tells an import whether its name or synopsis was edited.")
+  }
+}
+
 public struct ExportPage: APIObject {
   public static var blank: Self { Self() }
-  public var titles: [APIVerbatim<Title>] = []
+  public var titles: [APIVerbatim<ExportedTitle>] = []
   public var nextCursor: String?
 
   public mutating func list(_ field: inout APIFields) {

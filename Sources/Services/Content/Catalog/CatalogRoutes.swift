@@ -188,10 +188,9 @@ extension CatalogService: Service {
         try await self.index.knowEpisodes()
         let cursors = Cursors(of: "catalog")
         let last = try cursors.place(request.query)
-        let (titles, next) = try await self.edits.journal.read { try await self.store.page(after: last) }
-        let shown = titles.compactMap(self.exported)
+        let page = try await self.edits.journal.read { try await TitleExport(store: self.store).page(after: last) }
         return WebResponse(
-          ExportPage(titles: shown.map { APIVerbatim($0.exportedJSON) }, nextCursor: cursors.cursor(at: next)))
+          ExportPage(titles: page.titles.map { APIVerbatim($0) }, nextCursor: cursors.cursor(at: page.next)))
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
@@ -217,14 +216,6 @@ extension CatalogService: Service {
         result: .response(ChangePage.self)
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
     ]
-  }
-
-  /// Nil for a deleted title, which an import elsewhere would bring back.
-  private func exported(_ stored: Title) -> Title? {
-    guard stored.deletedAtMilliseconds == nil, !shelf.isDeleted(stored.id) else { return nil }
-    var title = stored.shown(in: shelf.series(of: stored.id))
-    title.episodes.removeAll { shelf.isDeleted($0.id) }
-    return title
   }
 
   private func changes(after last: UUID?) async throws -> WebResponse {

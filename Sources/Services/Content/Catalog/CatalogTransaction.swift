@@ -158,8 +158,7 @@ final class CatalogTransaction {
 
   private func check(_ entry: Title, joining series: Title) async throws {
     if let other = try await self.series(listing: entry.id, except: series.id) {
-      throw Problem.badRequest(
-        "\(entry.id) is an episode of \(other.id). Remove it from that series first.", pointer: "/episodes")
+      throw Problem.episode(entry.id, isListedIn: other.id, pointer: "/episodes")
     }
     guard entry.isSeries else { return }
     throw Problem.badRequest(
@@ -182,5 +181,13 @@ final class CatalogTransaction {
       result.latestWriteMicroseconds = max(result.latestWriteMicroseconds, old.writtenAtMicroseconds)
     }
     return result.titles.isEmpty ? nil : result
+  }
+}
+
+extension Problem {
+  static func episode(_ id: String, isListedIn seriesID: String, pointer: String) -> Problem {
+    .badRequest(
+      "\(id) is an episode of \(seriesID). Remove it from that series first: in the desk, or by importing the whole"
+        + " series without it, with --replace.", pointer: pointer)
   }
 }

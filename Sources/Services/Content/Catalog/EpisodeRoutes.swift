@@ -32,6 +32,7 @@ struct EpisodeRoutes {
         answers: [
           (204, "The episodes were saved."), (400, "The request is malformed."),
           (409, "The series or an episode was deleted, the catalogue is full, or an upgrade is unfinished."),
+          (412, "If-Match does not match the series' current version."),
           (413, "The series would be larger than 1 MiB."),
         ] + refusals
       ) { request in
@@ -64,6 +65,7 @@ struct EpisodeRoutes {
     _ changes: EpisodeChanges, _ request: WebRequest, in transaction: CatalogTransaction
   ) async throws {
     let old = try series(await transaction.title(request.parameter("video_id").identifier()))
+    try request.head.requireVersion(of: old.shown(in: nil))
     let releases = try changes.releases(in: old)
     var pairs = Array(zip(releases, try await transaction.entries(of: releases.map(\.episode))))
     if changes.skipsWithdrawn {

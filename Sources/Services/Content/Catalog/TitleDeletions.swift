@@ -51,6 +51,7 @@ public final class TitleDeletions: Service {
 
   public var routes: [Route] {
     let refusals = [(404, "No such title."), (503, "Too few nodes are up.")]
+    let changeRefusals = refusals + [(412, "If-Match does not match the title's current version.")]
     return [
       Route(
         .get, Self.path, access: .content, operation: "titleDeletion", summary: "Says whether a title is deleted.",
@@ -59,13 +60,14 @@ public final class TitleDeletions: Service {
       Route(
         .put, Self.path, access: .content, operation: "deleteTitle",
         summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
-        answers: [(200, "The title is deleted."), (409, "An upgrade is unfinished.")] + refusals,
+        answers: [(200, "The title is deleted."), (409, "An upgrade is unfinished.")] + changeRefusals,
         result: .response(TitleDeletion.self)
       ) { WebResponse(try await self.delete($0)) },
       Route(
         .delete, Self.path, access: .content, operation: "undeleteTitle",
         summary: "Undoes a deletion. The title has the state that it had before.",
-        answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")] + refusals
+        answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")]
+          + changeRefusals
       ) { request in
         try await self.edits.perform(for: request) { try await self.undo(request, in: $0) }
         return WebResponse(204)
@@ -108,6 +110,7 @@ public final class TitleDeletions: Service {
     var deletion = TitleDeletion()
     try await edits.perform(for: request) { transaction in
       let entry = try await entry(request, in: transaction.entry)
+      try request.head.requireVersion(of: entry.shown)
       var title = entry.series.map { entry.stored.stored(asEpisodeOf: $0.id) } ?? entry.stored
       title.deletedAtMilliseconds = title.deletedAtMilliseconds ?? transaction.nowMilliseconds
       try await transaction.save(title, .withdrawn)
@@ -118,6 +121,7 @@ public final class TitleDeletions: Service {
 
   private func undo(_ request: WebRequest, in transaction: CatalogTransaction) async throws {
     let entry = try await entry(request, in: transaction.entry)
+    try request.head.requireVersion(of: entry.shown)
     if let series = entry.series, series.deletedAtMilliseconds != nil {
       throw Problem(409, "title-deleted", "Its series was deleted", "Undo the deletion of \(series.id) first.")
     }

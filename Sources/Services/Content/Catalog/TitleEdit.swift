@@ -35,10 +35,14 @@ extension Title {
   init(_ episode: Episode) { self.init(id: episode.id, title: episode.title) }
 
   /// As editors see it.
-  /// - Parameter seriesID: the series that lists it now, if any.
-  func shown(in seriesID: String?) -> Title {
+  /// - Parameters:
+  ///   - seriesID: the series that lists it now, if any.
+  ///   - episode: as that lists it, which gives its name and synopsis.
+  func shown(in seriesID: String?, as episode: Episode? = nil) -> Title {
     var shown = seriesID == nil ? self : asEpisode
     shown.seriesID = seriesID
+    shown.title = episode?.title ?? title
+    shown.synopsis = episode?.synopsis ?? synopsis
     return shown
   }
 

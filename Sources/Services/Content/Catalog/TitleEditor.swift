@@ -1,7 +1,6 @@
 // Applies an editor's or an import's change to one film, series or episode.
 
 import Base
-import HTTP
 import Titles
 import Web
 import World
@@ -15,25 +14,21 @@ struct TitleEditor {
     let entry = try await entry(for: request)
     if entry?.isDeleted == true { throw Shelf.deleted }
     let seriesID = entry?.series?.id ?? request.importedSeriesID
-    let old = request.isExportedEpisode ? entry?.stored.shown(in: seriesID) : entry?.shown
-    if let head = request.head, Precondition(head, tag: old.map { "\"\(Title.version($0.json.text))\"" }) != .holds {
-      throw Problem.preconditionFailed
-    }
-    var title = try request.result(changing: old)
-    if !request.isImport, let named = title.seriesID, named != seriesID {
-      throw Problem.badRequest("Add it to the episodes of \(named) first.", pointer: "/episode_of")
-    }
+    let old = entry.map { $0.series == nil ? $0.stored.shown(in: seriesID) : $0.shown }
+    try request.head?.requireVersion(of: old)
+    var title = try request.result(changing: old, isEpisode: seriesID != nil)
+    try Self.refuseMove(of: title, from: seriesID, by: request)
     try title.checkNames()
     try title.refuseIgnoredSettings(since: old, seriesID: seriesID)
     if request.isImport, title.isSeries, let old {
-      title.episodes += try await deletedEpisodes(of: old, missingFrom: title)
-      title.episodes.sort { ($0.season, $0.number) < ($1.season, $1.number) }
+      title.episodes += try await keptEpisodes(of: old, missingFrom: title, for: request)
+      try title.validate(RequestValue(request.json))
     }
 
     let next = try await stored(title, for: request, replacing: entry, seriesID: seriesID)
     let shown = next.shown(in: seriesID)
     let own = try await transaction.check(next)
-    if let series = entry?.series, let old, let listing = Self.listing(title, was: old, in: series, for: request) {
+    if let series = entry?.series, let listing = Self.listing(title, in: series, for: request) {
       try await transaction.save(listing, .edited, members: ["episodes"])
     }
     if request.isImport {
@@ -43,18 +38,24 @@ struct TitleEditor {
     }
   }
 
+  private static func refuseMove(of title: Title, from seriesID: String?, by request: TitleRequest) throws(Problem) {
+    guard let named = title.seriesID, named != seriesID else { return }
+    guard request.isImport else {
+      throw .badRequest("Add it to the episodes of \(named) first.", pointer: "/episode_of")
+    }
+    // With --replace, the lists of the two series move it.
+    if let seriesID, !request.replaces { throw .episode(title.id, isListedIn: seriesID, pointer: "/episode_of") }
+  }
+
   /// An exported episode that keeps its name and synopsis needs no read of its series' list, which may be long.
   private func entry(for request: TitleRequest) async throws -> CatalogEntry? {
-    guard request.isExportedEpisode, let named = request.importedSeriesID else {
+    guard request.keepsListedTexts, let named = request.importedSeriesID else {
       return try await transaction.entry(request.id)
     }
     let own = try await transaction.title(request.id)
-    let keepsTexts = own.map {
-      request.json["title"]?.string == $0.title && request.json["synopsis"]?.string == $0.synopsis
-    }
     let known = try await transaction.publication(of: request.id).seriesID ?? transaction.shelf.series(of: request.id)
     let isSeriesDeleted = try await transaction.publication(of: named).deletedAtMilliseconds != nil
-    guard keepsTexts != false, (known ?? named) == named, !isSeriesDeleted else {
+    guard (known ?? named) == named, !isSeriesDeleted else {
       return try await transaction.entry(request.id)
     }
     return own.map { CatalogEntry(stored: $0) }
@@ -77,25 +78,38 @@ struct TitleEditor {
   }
 
   /// The series with the episode's new name and synopsis; nil if they stay.
-  private static func listing(_ title: Title, was old: Title, in series: Title, for request: TitleRequest) -> Title? {
+  private static func listing(_ title: Title, in series: Title, for request: TitleRequest) -> Title? {
     guard let index = series.episodes.firstIndex(where: { $0.id == title.id }) else { return nil }
     var episode = series.episodes[index]
-    if title.title != old.title { episode.title = title.title }
-    if request.json["synopsis"] != nil, title.synopsis != old.synopsis || !request.isExportedEpisode {
-      episode.synopsis = title.synopsis
-    }
+    let edited = ListedTexts.edits(in: request.json).map(\.key)
+    if edited.contains("title") { episode.title = title.title }
+    if edited.contains("synopsis") { episode.synopsis = title.synopsis }
     guard episode != series.episodes[index] else { return nil }
     var changed = series
     changed.episodes[index] = episode
     return changed
   }
 
-  /// An export leaves them out, but their deletion can still be undone.
-  private func deletedEpisodes(of old: Title, missingFrom series: Title) async throws -> [Title.Episode] {
+  /// Deleted episodes stay even if the list is replaced: an export leaves them out, but their deletion can be undone.
+  private func keptEpisodes(
+    of old: Title, missingFrom series: Title, for request: TitleRequest
+  ) async throws -> [Title.Episode] {
     let ids = Set(series.episodes.map(\.id))
-    let labels = Set(series.episodes.map(\.label))
-    let missing = old.episodes.filter { !ids.contains($0.id) && !labels.contains($0.label) }
-    return zip(missing, try await transaction.entries(of: missing)).filter { $1.deletedAtMilliseconds != nil }.map(\.0)
+    let taken = Dictionary(series.episodes.map { ($0.label, $0.id) }) { first, _ in first }
+    let missing = old.episodes.filter { !ids.contains($0.id) }
+    let free = missing.filter { taken[$0.label] == nil }
+    guard request.keepsOtherEpisodes else {
+      return zip(free, try await transaction.entries(of: free)).filter { $1.deletedAtMilliseconds != nil }.map(\.0)
+    }
+    let displaced = missing.filter { taken[$0.label] != nil }
+    for (episode, entry) in zip(displaced, try await transaction.entries(of: displaced))
+    where entry.deletedAtMilliseconds == nil {
+      throw Problem.badRequest(
+        "\(taken[episode.label] ?? "") cannot be \(episode.label), which is \(episode.id). Give one of them another"
+          + " number, or import the whole series with --replace, which removes the episodes that it lacks.",
+        pointer: "/episodes")
+    }
+    return free
   }
 
   private static func kind(from old: Title?, to new: Title) -> TitleChange.Kind {

@@ -59,6 +59,7 @@ struct TitleImport {
   let editor: String
   /// Whether a title loses the fields that its line lacks.
   let replaces: Bool
+  let renames = EpisodeRenames()
 
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
   func run(_ body: RequestBody) async throws -> ImportReport {
@@ -114,7 +115,10 @@ struct TitleImport {
     var outcomes: [Problem?] = []
     for line in lines where transaction.episodeCount <= Self.batchEpisodes {
       do {
-        try await TitleEditor(transaction: transaction).apply(line.request.get())
+        var request = try line.request.get()
+        request.json = renames.applied(to: request.json)
+        try await TitleEditor(transaction: transaction).apply(request)
+        renames.note(request.json)
         outcomes.append(nil)
       } catch let problem as Problem {
         outcomes.append(problem)

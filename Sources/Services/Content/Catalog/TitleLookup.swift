@@ -9,14 +9,7 @@ struct CatalogEntry {
   var stored: Title
   var series: Title?
 
-  /// An episode's name and synopsis are those in its series' list.
-  var shown: Title {
-    var shown = stored.shown(in: series?.id)
-    guard let episode = series?.episode(stored.id) else { return shown }
-    shown.title = episode.title
-    shown.synopsis = episode.synopsis ?? shown.synopsis
-    return shown
-  }
+  var shown: Title { stored.shown(in: series?.id, as: series?.episode(stored.id)) }
 
   var isDeleted: Bool { stored.deletedAtMilliseconds != nil || series?.deletedAtMilliseconds != nil }
 }

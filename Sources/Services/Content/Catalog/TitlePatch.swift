@@ -17,6 +17,12 @@ struct TitlePatch: APIObject {
 }
 
 extension JSON {
+  /// With these members in place of those of the same names.
+  func setting(_ changes: [Member]) -> JSON {
+    let named = Set(changes.map(\.key))
+    return .object((members ?? []).filter { !named.contains($0.key) } + changes)
+  }
+
   func applying(patch: JSON) -> JSON {
     guard let changes = patch.members else { return patch }
     let named = Set(changes.map(\.key))
@@ -66,14 +72,15 @@ extension Title {
 
   /// Checks a line of an import without the stored title, which may supply whatever the line lacks.
   public init(checking line: JSON) throws(Problem) {
-    var stored = Title(id: try TitleRequest(importing: line, replaces: false).id, title: "x")
+    let request = try TitleRequest(importing: line, replaces: false)
+    var stored = Title(id: request.id, title: "x")
     if line["episodes"]?.array?.isEmpty == false { stored.type = "series" }
     for language in line["translations"]?.members ?? [] {
       stored.translations[language.key] = Translation(title: "x", synopsis: nil)
     }
     let ids = (line["episodes"]?.array ?? []).compactMap { $0["episode_id"]?.string }
     stored.episodes = ids.enumerated().map { Episode(season: 10_000, number: Int64($0), id: $1, title: "x") }
-    self = try stored.applying(patch: line, mergesEpisodes: true)
+    self = try request.result(changing: stored, isEpisode: false)
     try checkNames()
   }
 }

@@ -7,7 +7,7 @@ import Web
 
 struct TitleRequest {
   let id: String
-  let json: JSON
+  var json: JSON
   /// Whether the fields that it lacks are cleared.
   let replaces: Bool
   /// With its preconditions; nil for an import.
@@ -21,7 +21,7 @@ struct TitleRequest {
   }
 
   init(importing line: JSON, replaces: Bool) throws(Problem) {
-    id = try RequestValue(line).object(of: Title.fieldNames)["video_id"].identifier(maxBytes: Title.maxIDBytes)
+    id = try RequestValue(line).object(of: ImportLine.fieldNames)["video_id"].identifier(maxBytes: Title.maxIDBytes)
     json = line
     self.replaces = replaces
     head = nil
@@ -33,11 +33,26 @@ struct TitleRequest {
   /// The series of an episode's own entry. An import may name one that lists it only in a later line.
   var importedSeriesID: String? { isImport ? json["episode_of"]?.string : nil }
 
-  /// An export has an episode's name and synopsis twice: in its own entry, and in its series' list, which counts.
-  var isExportedEpisode: Bool { importedSeriesID != nil && hasState && json["title"] != nil }
+  /// Whether it is an episode's own row from an export, with the name and the synopsis that it had there.
+  var keepsListedTexts: Bool {
+    importedSeriesID != nil && json["title"] != nil && ListedTexts.edits(in: json).isEmpty
+  }
+
+  /// Whether a series keeps the episodes that the request's list lacks.
+  var keepsOtherEpisodes: Bool { isImport && !replaces && json["episodes"]?.array?.isEmpty == false }
 
   /// - Parameter old: as editors see it; nil for a new title.
-  func result(changing old: Title?) throws(Problem) -> Title {
+  func result(changing old: Title?, isEpisode: Bool) throws(Problem) -> Title {
+    guard isImport else { return try result(of: json, changing: old) }
+    let patch = try ImportLine.patch(json, for: replaces ? nil : old, isEpisode: isEpisode)
+    return try ImportLine.raisingRatings(of: result(of: patch, changing: old), by: json)
+  }
+
+  private func result(of json: JSON, changing old: Title?) throws(Problem) -> Title {
+    if isImport, replaces, json["title"] == nil {
+      throw .badRequest(
+        "With --replace, every row needs a title. Add it, or import without --replace.", pointer: "/title")
+    }
     if replaces { return try Title(RequestValue(json), id: id) }
     guard old != nil || json["title"] != nil else {
       guard isImport else { throw Shelf.noTitle }
@@ -45,5 +60,15 @@ struct TitleRequest {
     }
     let base = old ?? Title(id: id, title: "")
     return try base.applying(patch: json, mergesEpisodes: isImport)
+  }
+}
+
+extension RequestHead {
+  /// Checks If-Match and If-None-Match against a title's ETag.
+  /// - Parameter title: as editors see it; nil if there is none.
+  func requireVersion(of title: Title?) throws(Problem) {
+    guard Precondition(self, tag: title.map { "\"\(Title.version($0.json.text))\"" }) == .holds else {
+      throw .preconditionFailed
+    }
   }
 }

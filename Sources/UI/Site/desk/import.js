@@ -79,7 +79,8 @@ const columns = (report, remap) => section("Columns", table("How the columns are
 const samples = report => section("The first titles", table("First titles", [
   column("ID", ({title}) => h("code.clipped", title.video_id)),
   column("Name", ({title}) => h("bdi.clipped", title.title ?? "")),
-  column("Year", ({title}) => title.release_year), column("Rating", ({title}) => title.maturity_rating),
+  column("Year", ({title}) => title.release_year),
+  column("Rating", ({title}) => (title.adult ? "Adults only" : title.maturity_rating)),
   numberColumn("Popularity", ({title}) => title.popularity),
 ], report.titles.slice(0, SHOWN_TITLES), "None."))
 
