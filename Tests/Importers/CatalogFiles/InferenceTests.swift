@@ -1,9 +1,11 @@
 // What the reader concludes from a whole column, from flags and from names.
 
 import Base
+import Catalog
 import Glibc
 import Records
 import Testing
+import Titles
 
 @testable import CatalogFiles
 
@@ -25,7 +27,7 @@ import Testing
     ("live_from", "01/02/1970 01/13/1970", "86400000 1036800000"),
     ("live_from", "02/01/1970 13/01/1970", "86400000 1036800000"),
     ("live_from", "01.02.1970 01.13.1970", "86400000 1036800000"),
-    ("isAdult", "1 0 TRUE no", #""18+" - "18+" -"#), ("Director", "Lang|Murnau", #"["Lang","Murnau"]"#),
+    ("isAdult", "1 0 TRUE no", "true - true -"), ("Director", "Lang|Murnau", #"["Lang","Murnau"]"#),
   ])
   func aColumnIsReadAsAWhole(column: String, cells: String, wanted: String) throws {
     let reading = try read(column, cells)
@@ -62,13 +64,15 @@ import Testing
   @Test func anAdultFlagOverridesMilderRatings() throws {
     let reading = try Reading(
       "id,title,isAdult,adult,mpaa,ratings.DE", "a,A,1,0,PG,FSK 6", "b,B,1,,NC-17,", "c,C,0,,G,")
-    #expect(reading.titles.map { $0["maturity_rating"]?.string } == ["18+", "NC-17", "G"])
-    #expect(reading.titles.first?["ratings"]?["DE"] == "18+")
+    let titles = try reading.titles.map { try Title(checking: $0) }
+    #expect(titles.map(\.rating) == ["18+", "NC-17", "G"] && titles.first?.ratings["DE"] == "18+")
   }
 
   @Test func yearsAndPlaceholdersLeaveTheText() throws {
     let reading = try Reading("id,title,genres", #"a,"Alder, The (1995)",(no genres listed)"#, "b,(1995),")
-    #expect(reading.titles.first?.text == #"{"video_id":"a","title":"The Alder","release_year":1995}"#)
+    #expect(
+      reading.titles.first?.text
+        == #"{"video_id":"a","title":"The Alder","dated_title":"Alder, The (1995)","release_year":1995}"#)
     #expect(reading.titles.last?["title"] == "(1995)" && reading.warnings.count == 1)
     for file in ["id,title,year\na,A (1995),2001", #"{"video_id":"a","title":"A (1995)","state":"live"}"#] {
       #expect(try Reading(file).titles.first?["title"] == "A (1995)")

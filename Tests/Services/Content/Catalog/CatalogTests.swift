@@ -234,10 +234,11 @@ import World
     #expect(try bed.get("/titles/b").json?["video_id"] == "a")
     try bed.update()
     #expect(try bed.found() == ["a"] && bed.put("c", series("c", "b")).status == 400)
-    _ = try bed.importTitles(series("a", "x"))
+    _ = try bed.importTitles(series("a", "x"), query: "?replace=true")
     try bed.update()
     #expect(try bed.found() == ["a"] && bed.edit("/b").json?["state"] == "draft")
-    #expect(try bed.importTitles(series("a", "y") + "\n" + series("d", "y")).json?["refused"] == 1)
+    let both = series("a", "y") + "\n" + series("d", "y")
+    #expect(try bed.importTitles(both, query: "?replace=true").json?["refused"] == 1)
     try bed.update()
     #expect(try bed.site.loop.run { try await bed.service.title(holding: "x") }?.state == .draft)
   }
