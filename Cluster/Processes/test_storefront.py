@@ -119,6 +119,23 @@ def test_two_countries_share_the_manuals_nginx_cache(directory):
             wait_until(lambda: "alder" not in visit(f"{SITE}/", BRITISH)[2], 30, "the title leaves the cache")
 
 
+def test_collection_set_changes_only_what_it_names(directory):
+    def changed(*options):
+        answer = json.loads(marquee("collection", "set", "week", *options, "--json"))
+        return {key: value for key, value in answer.items() if key not in ("version", "titles")}
+
+    with running_cluster(directory) as cluster:
+        marquee = operator(cluster)
+        for name in "ab":
+            marquee("title", "edit", name, "--title", name)
+        limits = ("--countries", "GB", "--from", "2100-01-01", "--until", "2101-01-01", "--translations", "de=A;fr=B")
+        first = changed("--billboard", "--name", "Week", "--titles", "a,b", "--position", "3", *limits)
+        assert changed("--titles", "b,a") == first | {"video_ids": ["b", "a"]}
+        last = changed("--row", "--countries", "all", "--from", "none", "--translations", "de=")
+        assert (last["placement"], last["countries"], last["translations"]) == ("row", [], {"fr": "B"})
+        assert "starts_at_ms" not in last and last["ends_at_ms"] == first["ends_at_ms"]
+
+
 @pytest.mark.slow
 @pytest.mark.peers
 def test_the_desk_opens_the_storefront_and_arranges_its_rows(directory):

@@ -20,7 +20,7 @@ public final class Company {
   public let shelf: Shelf
   public let session: AvailableSession
   private let runner: EngineRunner
-  private var site: Site
+  public var site: Site
   private var jobRunners: [(any Service, JobRunner)] = []
 
   /// Milliseconds since 1970.

@@ -17,23 +17,24 @@ extension Command {
         return CommandResult(answer, lines: CollectionText.lines(APIList<CollectionReport>(response: answer).items))
       },
       .remote(
-        ["collection", "set"], "Creates or replaces a row or a billboard of the home page and the storefront.",
+        ["collection", "set"], "Creates or changes a row or a billboard of the home page and the storefront.",
         positions: ["ID"],
         options: [
-          OptionRule(name: "--name", value: "TEXT", help: "The heading that viewers see.", isRequired: true),
-          OptionRule(
-            name: "--titles", value: "LIST", help: "Video IDs in order, with commas between.", isRequired: true),
+          OptionRule(name: "--name", value: "TEXT", help: "The heading that viewers see."),
+          OptionRule(name: "--titles", value: "LIST", help: "Video IDs in order, with commas between."),
           OptionRule(name: "--billboard", help: "Shows the first title that a viewer may play at the top of the page."),
-          OptionRule(name: "--position", value: "N", help: "Its place among the rows or billboards (default: 1)."),
-          OptionRule(name: "--countries", value: "GB,IE", help: "Two-letter country codes (default: everywhere)."),
-          OptionRule(name: "--from", value: "TIME", help: "The start, such as 2026-12-24 or 2026-12-24T18:00Z."),
-          OptionRule(name: "--until", value: "TIME", help: "The end, exclusive."),
-          OptionRule(name: "--translations", value: "LIST", help: "Other names, such as 'de=Klassiker;fr=Classiques'."),
-        ]
-      ) { arguments in
-        let answer = try collections(.put, arguments, body: .request(try collection(from: arguments)))
-        return CommandResult(answer, lines: CollectionText.lines([CollectionReport(response: answer)]))
-      },
+          OptionRule(name: "--row", help: "Makes a billboard a row."),
+          OptionRule(name: "--position", value: "N", help: "Its place among the rows or billboards."),
+          OptionRule(name: "--countries", value: "GB,IE", help: "Two-letter country codes, or all."),
+          OptionRule(name: "--from", value: "TIME", help: "The start, such as 2026-12-24T18:00Z, or none."),
+          OptionRule(name: "--until", value: "TIME", help: "The end, exclusive, or none."),
+          OptionRule(
+            name: "--translations", value: "LIST",
+            help: "Other names, such as 'de=Klassiker;fr=Classiques'. 'de=' removes one."),
+        ],
+        notes:
+          "Options that are not given keep their values. A new collection requires --name and --titles, and is by"
+          + " default the first row, everywhere and at once.", setCollection),
       .remote(["collection", "remove"], "Removes a row or a billboard.", positions: ["ID"]) { arguments in
         _ = try collections(.delete, arguments)
         return CommandResult(.object(["removed": .string(arguments.words[0])]), "removed: \(arguments.words[0])")
@@ -41,34 +42,68 @@ extension Command {
     ]
   }
 
-  private static func collection(from arguments: Arguments) throws -> TitleCollection {
-    func list(_ option: String) -> [String] {
-      (arguments.text(option) ?? "").split { $0 == "," || $0.isWhitespace }.map(String.init)
+  private static let maxCollectionTries = 8
+
+  private static func setCollection(_ arguments: Arguments) throws -> CommandResult {
+    var tries = 0
+    while true {
+      tries += 1
+      let all = APIList<CollectionReport>(response: try collections(.get, arguments)).items
+      let stored = all.first { $0.collection.id == arguments.words[0] }
+      let body = FetchBody.request(try collection(stored?.collection, changedBy: arguments))
+      let condition = stored.map { FetchHeader("If-Match", "\"\($0.version)\"") } ?? FetchHeader("If-None-Match", "*")
+      do {
+        let answer = try collections(.put, arguments, body: body, headers: [condition])
+        return CommandResult(answer, lines: CollectionText.lines([CollectionReport(response: answer)]))
+      } catch let failure as CommandFailure where failure.problem == "precondition" && tries < maxCollectionTries {
+        // Another editor has changed it since it was read.
+        continue
+      }
     }
-    var collection = TitleCollection.blank
-    collection.name = arguments.text("--name") ?? ""
-    collection.videoIDs = list("--titles")
-    collection.placement = arguments.has("--billboard") ? .billboard : .row
-    collection.position = try arguments.integer("--position", in: TitleCollection.positions, default: 1)
-    collection.countries = Set(list("--countries").map { $0.uppercased() })
-    collection.startsAt = try time("--from", arguments)
-    collection.endsAt = try time("--until", arguments)
+  }
+
+  private static func collection(_ stored: TitleCollection?, changedBy arguments: Arguments) throws -> TitleCollection {
+    func list(_ option: String) -> [String]? {
+      arguments.text(option)?.split { $0 == "," || $0.isWhitespace }.map(String.init)
+    }
+    func limit(_ option: String, or old: Int64?) throws -> Int64? {
+      arguments.text(option) == "none" ? nil : try time(option, arguments) ?? old
+    }
+    if stored == nil, let missing = ["--name", "--titles"].first(where: { !arguments.has($0) }) {
+      throw UsageFailure(message: "no collection has the ID \(arguments.words[0]), and a new one requires \(missing)")
+    }
+    if arguments.has("--billboard"), arguments.has("--row") {
+      throw UsageFailure(message: "pass either --billboard or --row")
+    }
+    var collection = stored ?? .blank
+    collection.name = arguments.text("--name") ?? collection.name
+    collection.videoIDs = list("--titles") ?? collection.videoIDs
+    if arguments.has("--billboard") { collection.placement = .billboard }
+    if arguments.has("--row") { collection.placement = .row }
+    collection.position = try arguments.integer(
+      "--position", in: TitleCollection.positions, default: collection.position)
+    if let countries = list("--countries")?.map({ $0.uppercased() }) {
+      collection.countries = countries == ["ALL"] ? [] : Set(countries)
+    }
+    collection.startsAt = try limit("--from", or: collection.startsAt)
+    collection.endsAt = try limit("--until", or: collection.endsAt)
     for pair in (arguments.text("--translations") ?? "").split(separator: ";") {
-      let parts = pair.drop(while: \.isWhitespace).split(separator: "=", maxSplits: 1).map(String.init)
+      let parts = pair.drop(while: \.isWhitespace).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard parts.count == 2 else {
         throw UsageFailure(message: "--translations must have pairs such as de=Klassiker, not \(pair)")
       }
-      collection.translations[parts[0]] = parts[1]
+      collection.translations[String(parts[0])] = parts[1].isEmpty ? nil : String(parts[1])
     }
     return collection
   }
 
-  private static func collections(_ method: FetchMethod, _ arguments: Arguments, body: FetchBody = .none) throws -> JSON
-  {
+  private static func collections(
+    _ method: FetchMethod, _ arguments: Arguments, body: FetchBody = .none, headers: [FetchHeader] = []
+  ) throws -> JSON {
     let client = try APIClient(arguments)
-    let url = client.url("/api/v1/collections" + (arguments.words.first.map { "/" + inPath($0) } ?? ""))
+    let url = client.url("/api/v1/collections" + (method == .get ? "" : "/" + inPath(arguments.words[0])))
     return try RealLoop.run { world in
-      let request = FetchRequest(method, url, headers: client.headers(world), body: body)
+      let request = FetchRequest(method, url, headers: client.headers(world) + headers, body: body)
       return try await client.send(request, "the collection", world: world)
     }
   }

@@ -2,6 +2,7 @@
 
 import Base
 import Branding
+import HTTP
 import Sessions
 import Titles
 import Web
@@ -65,13 +66,14 @@ final class Collections {
         summary: "Creates or replaces an editors' row or billboard.", body: .request(TitleCollection.self),
         answers: [
           (200, "The collection."), (400, "The request is malformed, or names an unknown title."),
-          (409, "There are too many collections."), Self.noQuorum,
+          (409, "There are too many collections."), (412, "If-Match does not match the current version."),
+          Self.noQuorum,
         ], result: .response(CollectionReport.self)
       ) { request in
         var collection = try TitleCollection(request: request.json)
         collection.id = try Self.id(in: request)
         try await self.check(collection.videoIDs, request.json["video_ids"])
-        try await self.put(collection)
+        try await self.put(collection, if: request.head)
         return WebResponse(self.report(collection))
       },
       Route(
@@ -104,8 +106,13 @@ final class Collections {
     }
   }
 
-  private func put(_ collection: TitleCollection) async throws {
+  private func put(_ collection: TitleCollection, if head: RequestHead) async throws {
     try await document.update { stored in
+      let old = stored.all.first { $0.id == collection.id }
+      // This may run again after its own write.
+      guard old == collection || Precondition(head, tag: old.map { "\"\($0.version)\"" }) == .holds else {
+        throw Problem.preconditionFailed
+      }
       let others = stored.all.filter { $0.id != collection.id }
       guard others.count < Self.maxCount else {
         throw Problem(409, "collections", "Too many collections", "The limit is \(Self.maxCount). Remove one first.")
@@ -125,7 +132,7 @@ final class Collections {
   }
 
   private func report(_ collection: TitleCollection) -> CollectionReport {
-    var report = CollectionReport(collection: collection)
+    var report = CollectionReport(collection: collection, version: collection.version)
     if !collection.isCurrent(atMilliseconds: clock.wallMilliseconds) {
       report.state = (collection.startsAt ?? .min) > clock.wallMilliseconds ? .scheduled : .ended
     }

@@ -59,6 +59,8 @@ public struct TitleCollection: APIObject, Equatable {
     }
   }
 
+  var version: String { WebResponse.digest(json.utf8) }
+
   var minTitles: Int { placement == .row ? Row.Kind.collection.minTitles : 1 }
 
   func isCurrent(atMilliseconds now: Int64) -> Bool { (startsAt ?? .min) <= now && now < (endsAt ?? .max) }
@@ -107,11 +109,13 @@ public struct CollectionReport: APIListItem {
   public static var blank: Self { Self() }
   public static let listName = "collections"
   public var collection = TitleCollection()
+  public var version = ""
   public var state = Schedule.live
   public var titles: [Entry] = []
 
   public mutating func list(_ field: inout APIFields) {
     collection.list(&field)
+    field("version", &version, "In double quotes, it is the value for If-Match.")
     field("state", &state)
     field("titles", &titles)
   }

@@ -56,6 +56,18 @@ import Web
         + " VALUES (\(Company.id(1)), '\(id)', '\(episode)', 3000000, \(isCompleted), \(company.now))")
   }
 
+  @Test func aCollectionThatChangedSinceItWasReadIsNotReplaced() throws {
+    let first = try #require(try put("picks", ["f0", "f1"]).json?["version"]?.string)
+    let second = try #require(try put("picks", ["f0", "f1"], #","countries":["GB"]"#).json?["version"]?.string)
+    let head = "PUT /api/v1/collections/picks HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer "
+    let statuses = try ["If-None-Match: *", "If-Match: \"\(first)\"", "If-Match: \"\(second)\""].map { condition in
+      let body = RequestBody(Array(#"{"name":"New","video_ids":["f0","f1"]}"#.utf8))
+      return try company.site.ask(head + company.site.token(scopes: ["content"]) + "\r\n" + condition, body: body)
+        .status
+    }
+    #expect(statuses == [412, 412, 200])
+  }
+
   @Test func tenTitlesFillThePage() throws {
     let onePlay = [Chart.Place(videoID: "f4", plays: 1)]
     company.shelf.charts["GB"] = Chart(top: onePlay, trending: onePlay)
