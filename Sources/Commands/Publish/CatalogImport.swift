@@ -60,8 +60,12 @@ final class CatalogImport {
     } catch let failure as RecordFailure {
       let done = client == nil || importedCount == 0 ? "Nothing was" : "\(importedCount) titles before that were"
       throw CommandFailure("\(place(failure.line)): \(failure.message) \(done) imported.")
-    } catch let error where client != nil && importedCount > 0 {
-      Console.error("at least \(importedCount) titles were imported; it is safe to run the import again\n")
+    } catch let error where client != nil {
+      // A node may have written any part of a batch that it has not answered or refused.
+      let unanswered = (error as? CommandFailure)?.status == APIClient.finalStatus ? 0 : batchLines.count
+      guard importedCount + unanswered > 0 else { throw error }
+      let more = unanswered > 0 ? ", and up to \(unanswered) more may have been" : ""
+      Console.error("at least \(importedCount) titles were imported\(more); it is safe to run the import again\n")
       throw error
     }
   }

@@ -50,15 +50,15 @@ extension Command {
             help: "A library of films and series with NFO files, artwork and subtitles."),
           OptionRule(
             name: "--replace",
-            help: "With FILE, clears the fields that it lacks. With a library, overwrites metadata and artwork, and"
-              + " retries failed encodes."),
+            help: "With FILE, removes the fields and episodes that a row lacks; each row needs a title. With a library,"
+              + " overwrites metadata and artwork, and retries failed encodes."),
           LibraryImport.kindOption, LibraryImport.draftOption,
         ],
         notes:
           "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
           + " `marquee title show` prints, or common names such as id and year; video_id is required, and title for a"
-          + " new title. An existing title keeps the fields that FILE lacks. A library import adds what is missing and"
-          + " queues new or changed videos for encoding. Both are safe to run again.",
+          + " new title. An existing title keeps the fields and episodes that FILE lacks. A library import adds what is"
+          + " missing and queues new or changed videos for encoding. Both are safe to run again.",
         importTitles),
     ] + archiveCommands + episodeCommands + markerCommands
   }

@@ -31,7 +31,7 @@ extension Command {
         ["track", "remove"], "Removes subtitles or an audio track from a published title and its later encodes.",
         positions: ["ID", "TYPE", "TRACK"], notes: "TYPE is audio or subtitles.", removeTrack),
       .remote(
-        ["track", "restore"], "Undoes the removal of a track, so that the title's next encode has it again.",
+        ["track", "restore"], "Undoes a track's removal, so that the next encode has it if its source does.",
         positions: ["ID", "TYPE", "TRACK"], notes: "TYPE is audio or subtitles.", restoreTrack),
     ]
   }
@@ -89,7 +89,7 @@ extension Command {
         throw CommandFailure("\(name) is not removed; see marquee track list \(tracks.videoID)")
       }
       try await tracks.undoRemoval(of: track)
-      tracks.watch.status.say("the next encode of \(tracks.videoID) has the \(name) of its source")
+      tracks.watch.status.say("the next encode of \(tracks.videoID) has the \(name) if its source does")
       return nil
     }
   }
