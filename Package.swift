@@ -235,8 +235,8 @@ let modules: [Module] = [
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Home",
-    imports: ["Base", "Branding", "Codec", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Branding", "Codec", "HTTP", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: ["Access", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",
     imports: ["Base", "Branding", "CLocale", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World"],

@@ -45,8 +45,10 @@ struct TitleExport {
       return store.shelf[seriesID]?.card?.title.episode(title.id).map { Listing(seriesID: seriesID, episode: $0) }
     }
     var found: [String: Listing] = [:]
-    for case let listing? in try await store.session.read(expected.map(Self.confirming)) {
-      found[listing.episode.id] = listing
+    let stored = try await store.session.read(
+      expected.map { TitleTable.episode(numberedAs: $0.episode, of: $0.seriesID) })
+    for case (let listing, let episode?) in zip(expected, stored) where episode.id == listing.episode.id {
+      found[episode.id] = Listing(seriesID: listing.seriesID, episode: episode)
     }
     var lists: [String: [Title.Episode]] = [:]
     for title in titles {
@@ -56,20 +58,5 @@ struct TitleExport {
       }
     }
     return found
-  }
-
-  /// With the stored name and synopsis; nil if the series does not have the episode under those numbers.
-  private static func confirming(_ expected: Listing) -> TableRead<Listing?> {
-    TableRead(
-      "SELECT episode_id, title, synopsis FROM marquee.episodes"
-        + " WHERE series_id = ? AND season_number = ? AND episode_number = ?",
-      [.text(expected.seriesID), .int(expected.episode.season), .int(expected.episode.number)]
-    ) { rows throws(QueryFailure) in
-      var episode = expected.episode
-      guard let row = rows.first, let id: String = try row.optional("episode_id"), id == episode.id else { return nil }
-      episode.title = try row.optional("title") ?? episode.title
-      episode.synopsis = try row.optional("synopsis")
-      return Listing(seriesID: expected.seriesID, episode: episode)
-    }
   }
 }

@@ -120,6 +120,14 @@ public enum TitleTable {
     }
   }
 
+  /// What a series has under that episode's season and number.
+  public static func episode(numberedAs episode: Title.Episode, of id: String) -> TableRead<Title.Episode?> {
+    TableRead(
+      "SELECT * FROM marquee.episodes WHERE series_id = ? AND season_number = ? AND episode_number = ?",
+      [.text(id), .int(episode.season), .int(episode.number)]
+    ) { rows throws(QueryFailure) in try rows.first.map(Title.Episode.init) }
+  }
+
   public static var allEpisodeIDs: TableRead<[(episode: String, series: String)]> {
     TableRead("SELECT series_id, episode_id FROM marquee.episodes") { rows throws(QueryFailure) in
       var ids: [(episode: String, series: String)] = []

@@ -53,7 +53,8 @@ import Web
   @Test(arguments: [
     #""s","episodes":[{"season_number":1,"episode_number":2,"episode_id":"new","title":"N"}]"#,
     #""s","episodes":[{"episode_id":"e1","episode_number":2}]"#, #""e1","episode_of":"t""#,
-    #""t","title":"T","type":"series","episodes":[{"season_number":1,"episode_number":1,"episode_id":"e2","title":"N"}]"#,
+    #""t","title":"T","type":"series","#
+      + #""episodes":[{"season_number":1,"episode_number":1,"episode_id":"e2","title":"N"}]"#,
   ])
   func displacingOrMovingAnEpisodeNeedsReplace(rest: String) throws {
     #expect(try refusal(#"{"video_id":\#(rest)}"#).contains("--replace") && listed() == ["e1", "e2"])
