@@ -61,7 +61,9 @@ extension Command {
       ) { try backupJob(BackupRequest(.test), $0, target: nil) },
       .remote(
         ["backup", "forget"], "Stops adding this cluster's erasures to a target.", positions: ["TARGET"],
-        notes: "Use it once the target's backups are deleted, or on a cluster that is only a copy. It deletes nothing."
+        notes:
+          "Use it once the target's backups are deleted, or on a cluster that is only a copy. It deletes nothing, and is"
+          + " refused for the nodes' backup.target."
       ) { try backupJob(BackupRequest(.forget), $0, target: $0.words[0]) },
     ]
   }
@@ -115,7 +117,8 @@ extension Command {
       notes:
         "It restores what was written before TIME, and never overwrites anything. A dropped table comes back as it"
         + " was last, unless you give --at. A whole cluster keeps later erasures, take-downs, removals of staff and CQL"
-        + " roles, sign-outs and new passwords. If a restore is interrupted, run the same command again.",
+        + " roles, sign-outs and new passwords, as far as the target's later backups and log have them. A note says up"
+        + " to which time: repeat later ones yourself. If a restore is interrupted, run the same command again.",
       restore)
   }
 

@@ -34,7 +34,7 @@ public struct SignIn: Equatable, Sendable, APIListItem {
   }
 
   /// Both turns as they are stored: the number of void tokens in the high 32 bits, and the newest in the low ones.
-  var storedTurn: Int64 {
+  public var storedTurn: Int64 {
     get { (turn - previousTurn - 1) << 32 | turn }
     set {
       turn = newValue & 0xFFFF_FFFF

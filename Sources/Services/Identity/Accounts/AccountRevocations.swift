@@ -11,35 +11,28 @@ import World
 /// Loop-bound.
 struct AccountRevocations {
   let profiles: Profiles
-  let entropy: any Entropy
+  let world: World
 
   private var store: AccountStore { profiles.store }
 
   func keep(in restore: Restore) async throws {
+    var sessions = LaterSessions(store: store, restore: restore, spawner: world.spawner)
     try await restore.laterWrites?.eachRow(
-      of: AccountStore.tables[0], columns: ["password", "leaving"], clustering: ["session"]
+      of: AccountStore.tables[0], columns: ["password", "leaving", "turn", "used_at"], clustering: ["session"]
     ) { row in
       guard let userID = row.keyUUID(0) else { return }
-      if let sessionID = row.keyUUID(2) {
-        try await keepSignOut(of: sessionID, userID: userID, restore)
+      if row.keyUUID(2) != nil {
+        try await sessions.add(row, of: userID)
       } else if row.text("leaving") != nil {
         restore.erasedAccounts.insert(userID)
       } else if let password = row.text("password") {
         try await keep(password: password, of: userID, restore)
       }
     }
+    try await sessions.flush()
+    try await ProfileRevocations(profiles: profiles, restore: restore).keep()
     try await restore.laterWrites?.eachRow(of: ProfileTable.tables[1], columns: ["lock_id", "pin"], clustering: []) {
       try await keepPIN($0, restore)
-    }
-  }
-
-  private func keepSignOut(of sessionID: UUID, userID: UUID, _ restore: Restore) async throws {
-    // An erasure ends its account's sessions itself.
-    guard !restore.erasedAccounts.contains(userID), try await store.isSignedIn(userID, sessionID),
-      restore.keeps(.signOuts, of: "account \(userID)")
-    else { return }
-    try await store.change(userID) { record in
-      ((), record.signIns.filter { $0.id == sessionID }.flatMap { AccountStore.remove($0, record, of: userID) })
     }
   }
 
@@ -48,7 +41,7 @@ struct AccountRevocations {
     let exists = restored.leaving == nil && (restored.password != nil || restored.awaitsFirstPassword)
     guard exists, restored.password != later else { return }
     let isKept = restore.keeps(.passwords, of: "account \(userID)")
-    let password = isKept ? later : try unusablePassword(like: later, entropy: entropy)
+    let password = isKept ? later : try unusablePassword(like: later, entropy: world.entropy)
     try await store.change(userID) { record in
       if record.password == password { return ((), []) }
       // Any of the sessions may be the one in which an intruder changed the password.

@@ -124,7 +124,7 @@ public final class AccountService: Service {
   public var findings: [ServiceFinding] { outcomes.findings }
 
   public func finish(_ restore: Restore) async throws {
-    try await AccountRevocations(profiles: personalData.profiles, entropy: queue.world.entropy).keep(in: restore)
+    try await AccountRevocations(profiles: personalData.profiles, world: queue.world).keep(in: restore)
     let count = try await queue.removeAll()
     let cancelled = try await personalData.emailChanges.settleAfterRestore().map { "\($0)" }
     if !cancelled.isEmpty {

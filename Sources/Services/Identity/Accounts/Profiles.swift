@@ -37,9 +37,9 @@ extension ProfileDetails {
   }
 
   /// How much it may watch: who has no level is an adult.
-  fileprivate var rank: Int { level.flatMap(Self.levels.firstIndex) ?? Self.levels.count - 1 }
+  var rank: Int { level.flatMap(Self.levels.firstIndex) ?? Self.levels.count - 1 }
 
-  fileprivate var stored: ProfileTable.Details {
+  var stored: ProfileTable.Details {
     .init(name: name, avatarURL: avatar, maturityLevel: level, language: language)
   }
 }
@@ -147,10 +147,13 @@ struct Profiles {
     try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
     let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
-    if isOwn {
-      try await clearAway(profile: id)
-      for service in services() { try await service.forget(profile: id, inAccount: userID) }
-    }
+    if isOwn { try await forget(id, of: userID) }
+  }
+
+  /// Deletes all but the profile's own row.
+  func forget(_ id: UUID, of userID: UUID) async throws {
+    try await clearAway(profile: id)
+    for service in services() { try await service.forget(profile: id, inAccount: userID) }
     try await store.change(userID) { record in
       guard record.profiles.contains(id) else { return ((), []) }
       let kept = record.downloads.filter { $0.profileID == id }.map { AccountStore.remove($0, of: userID) }

@@ -116,6 +116,11 @@ struct Sessions {
       // The request may have waited at a paused node while its device went on elsewhere.
       let isAbandoned = RequestContext.current?.hasClientLeft == true
       let mayVoid = level().allows(.refreshRetries)
+      // Only this session has issued that turn, so the stored one has gone back in time, as in a restore.
+      if shown.turn > signIn.turn {
+        signIn.turn = shown.turn
+        signIn.previousTurn = shown.turn - 1
+      }
       if shown.turn == signIn.previousTurn {
         let isLate = now >= signIn.usedMilliseconds + Self.sameSuccessorMilliseconds
         guard isLate, mayVoid, !isAbandoned else { return (signIn, []) }

@@ -32,6 +32,8 @@ public final class LaterValues {
     /// A restored cluster's table has its original's ID, but another incarnation and perhaps other column IDs.
     var table: Table
     var logStartSeconds: Int64
+    var chunks: [Manifest.Chunk] = []
+    /// Those of logged writes.
     var steps: [RestoreStep] = []
     /// All of the table's chunks, if their base backup is so much later that tombstones may have been purged.
     var purgedChunks: [Manifest.Chunk]?
@@ -81,11 +83,25 @@ public final class LaterValues {
 
   private static func bit(of incarnation: UInt32) -> UInt128 { 1 << UInt128(incarnation % 128) }
 
+  /// A pass reads only the chunks of its own tokens, which may become fewer as it goes on.
   private func scan(_ source: Source, isNewer: Bool, for selection: Selection, into newest: inout NewestRows)
     async throws
   {
-    let bit = Self.bit(of: source.table.incarnation)
-    let steps = source.steps.filter { (tablesByKey[$0.key] ?? .max) & bit != 0 }
+    let incarnation = source.table.incarnation
+    for batch in source.chunks.batches(of: BackupTarget.maxRequests) {
+      let tokens = newest.tokens
+      let steps = batch.filter { $0.tokens.first <= tokens.upperBound && tokens.lowerBound <= $0.tokens.last }.map {
+        RestoreStep(key: BackupTarget.key(ofChunk: $0.name), incarnation: incarnation, seconds: 0..<0)
+      }
+      try await scan(steps, of: source, isNewer: isNewer, for: selection, into: &newest)
+    }
+    let logged = source.steps.filter { (tablesByKey[$0.key] ?? .max) & Self.bit(of: incarnation) != 0 }
+    try await scan(logged, of: source, isNewer: isNewer, for: selection, into: &newest)
+  }
+
+  private func scan(
+    _ steps: [RestoreStep], of source: Source, isNewer: Bool, for selection: Selection, into newest: inout NewestRows
+  ) async throws {
     var columnIDs: [UInt16: UInt16] = [:]
     for name in selection.columns {
       if let column = source.table.column(named: name) {
@@ -151,10 +167,7 @@ public final class LaterValues {
     let known = schema.table(incarnation: incarnation)
     // In a newer history, another table may have that incarnation.
     let chunks = isOwn || known?.id == restored.id ? manifest.tables[incarnation] : nil
-    for chunk in chunks ?? [] {
-      source.steps.append(
-        RestoreStep(key: BackupTarget.key(ofChunk: chunk.name), incarnation: incarnation, seconds: 0..<0))
-    }
+    source.chunks = chunks ?? []
     // The writes that it has logged while reading, of which an older one may still be newer than its chunks.
     let logged = min(seconds, base.beganSeconds - Self.marginSeconds)..<Int64.max
     source.steps += manifest.writes.map {

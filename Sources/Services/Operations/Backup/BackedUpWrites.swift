@@ -8,11 +8,13 @@ import Web
 /// Loop-bound.
 final class BackedUpWrites: LaterWrites {
   private static let pageRows = 5000
+  private static let profilesTable = "marquee.profiles"
 
   private let work: SharedWork
   private let plan: RestorePlan
   private let values: LaterValues
   private var skippedDefinitions: Set<String> = []
+  private var knownErasures: [Erasure]?
 
   init(after plan: RestorePlan, work: SharedWork) {
     self.plan = plan
@@ -31,6 +33,14 @@ final class BackedUpWrites: LaterWrites {
     ]
   }
 
+  /// Says how far the target reaches. Call it before reading, since the original may still add to the target.
+  func reachNote() async throws -> String {
+    let bases = try await work.target.bases().filter { $0.history >= plan.base.history }
+    let reach = try await work.target.windows(of: bases).map(\.seconds.upperBound).reduce(plan.seconds, max)
+    return "The target knows of revocations up to \(timeText(reach)). Repeat any later ones yourself: take-downs,"
+      + " removals of staff and CQL roles, sign-outs, password changes and lowered maturity levels."
+  }
+
   func definitionChanges() async throws -> [LaterDefinitions.Change] {
     let later = try await LaterDefinitions(in: work.target, after: plan)
     skippedDefinitions = later.skippedKeys
@@ -45,6 +55,53 @@ final class BackedUpWrites: LaterWrites {
 
   func eachRow(
     of table: ServiceTable, columns: [String], clustering: [String], _ visit: (LaterRow) async throws -> Void
+  ) async throws {
+    guard table.qualifiedName == Self.profilesTable else {
+      return try await readRevocations(table, columns: columns, clustering: clustering, visit)
+    }
+    // A profile's deletion is an erasure. A tombstone without one may be the accident that the restore undoes.
+    try await readRevocations(table, columns: columns, clustering: clustering) {
+      if $0.state != .deleted { try await visit($0) }
+    }
+    try await eachDeletedProfile(in: table, visit)
+  }
+
+  /// Those that the target lists, and those that its later writes show waiting to be listed.
+  func erasures() async throws -> [Erasure] {
+    if let knownErasures { return knownErasures }
+    var found = try await work.target.erasures(after: plan.base)
+    try await readRevocations(ErasureOutbox.tables[1], columns: ["kind", "erased_at"], clustering: []) { row in
+      guard let id = row.keyUUID(1), let kind = row.text("kind").flatMap(Erasure.Kind.init),
+        let milliseconds = row.milliseconds("erased_at")
+      else { return }
+      found.append(Erasure(kind: kind, id: id, seconds: milliseconds / 1000))
+    }
+    knownErasures = found
+    return found
+  }
+
+  /// An erasure does not name its profile's account, so the restored table is searched.
+  private func eachDeletedProfile(in profiles: ServiceTable, _ visit: (LaterRow) async throws -> Void) async throws {
+    let ids = Set(try await erasures().filter { $0.kind == .profile }.map(\.id.bytes))
+    guard !ids.isEmpty, let table = work.context.snapshot.schema.table(profiles.keyspace, profiles.name) else { return }
+    var cursor: ReadCursor?
+    repeat {
+      guard let page = try await work.context.read(table, .all, after: cursor, maxRows: Self.pageRows) else { return }
+      for partition in page.partitions {
+        for entry in partition.entries where entry.kind == .row {
+          let id = try ClusteringCodec.decode(entry.clustering, columns: table.clustering)
+          guard id.contains(where: ids.contains), try entry.row().isLive(nowInSeconds: 0) else { continue }
+          let account = try PartitionKeyCodec.decode(partition.key.bytes, columns: table.partitionKey.count)
+          try await visit(LaterRow(key: account + id, state: .deleted))
+        }
+      }
+      try await work.progress.count(bytes: 0)
+      cursor = page.hasMore ? page.end(isReversed: false) : nil
+    } while cursor != nil
+  }
+
+  private func readRevocations(
+    _ table: ServiceTable, columns: [String], clustering: [String], _ visit: (LaterRow) async throws -> Void
   ) async throws {
     try await read(table, columns: columns, clustering: clustering, isForRevocations: true, visit)
   }

@@ -29,6 +29,7 @@ struct ClusterRestore {
     let isResumed = markTable != nil
     let plan = try await begin(at: point)
     let later = BackedUpWrites(after: plan, work: work)
+    let reachNote = try await later.reachNote()
     let undone = RestoreMark(of: markTable)?.undone ?? requestedUndo
     let restore = Restore(seconds: plan.seconds, laterWrites: later, undone: undone)
     var roles = RoleRevocations(of: plan.definitions, for: restore)
@@ -44,9 +45,9 @@ struct ClusterRestore {
     let destinations = RowDestinations(
       definitions: plan.definitions, incarnations: try definitions.incarnations(in: context.snapshot.schema))
     try await RowRestore(work: work, plan: plan, destinations: destinations).run()
-    if context.hasServiceTables { try await finishServices(restore, plan, &result) }
+    if context.hasServiceTables { try await finishServices(restore, try await later.erasures(), &result) }
     result.revocations = restore.revocations
-    result.notes += restore.notes + later.notes
+    result.notes += restore.notes + later.notes + [reachNote]
     try await apply(definitions.completion(context.tables.script), phase: "Finishing")
     if let traces = plan.definitions.schema.keyspaces[Schema.traces.name], await !restoreReplication(of: traces) {
       result.notes.append("\(traces.name) has its default replication. Set yours again with ALTER KEYSPACE.")
@@ -173,11 +174,13 @@ struct ClusterRestore {
     }
   }
 
-  private func finishServices(_ restore: Restore, _ plan: RestorePlan, _ result: inout BackupResult) async throws {
+  private func finishServices(_ restore: Restore, _ erasures: [Erasure], _ result: inout BackupResult) async throws {
     result.notes += try await MediaTransfer(work: work).restore()
+    restore.erasedAccounts = Set(erasures.filter { $0.kind == .account }.map(\.id))
+    context.erasures.repeatedSeconds = Dictionary(erasures.map { ($0.id, $0.seconds) }, uniquingKeysWith: max)
+    defer { context.erasures.repeatedSeconds = [:] }
     for service in context.host.services { try await service.finish(restore) }
-    let erasures = try await target.erasures(after: plan.base)
-    let accounts = restore.erasedAccounts.union(erasures.filter { $0.kind == .account }.map(\.id)).sorted()
+    let accounts = restore.erasedAccounts.sorted()
     progress.begin("Repeating erasures")
     for (index, account) in accounts.enumerated() {
       progress.advance(to: index, of: accounts.count)
@@ -188,16 +191,18 @@ struct ClusterRestore {
     result.erasures = accounts.count
     try await context.erasures.register(target.address)
     restore.notes.append(
-      "Licence windows and the catalogue are as they were at \(timeText(plan.seconds)). Repeat later changes to them.")
+      "Licence windows and the catalogue are as they were at \(timeText(restore.seconds)). Repeat later changes to"
+        + " them.")
     if restore.revocations.contains(where: { $0.kind == .passwords && !$0.isKept }) {
       restore.notes.append(
         "Neither the earlier nor the later password works where one was undone. Customers must reset theirs by email."
           + " Give members of staff a new one with `marquee staff add`.")
     }
     let commands = try await context.erasures.targets().map { "`marquee backup adopt \($0)`" }
+    let condition = context.histories.map { " For \($0.address), first remove backup.target from the configuration." }
     restore.notes.append(
       "This cluster writes nothing to the original's backup targets, and its erasures wait. If it replaces the"
         + " original, run \(commands.joined(separator: " and ")). If it is only a copy, run `marquee backup forget` for"
-        + " each target instead.")
+        + " each target instead.\(condition ?? "")")
   }
 }

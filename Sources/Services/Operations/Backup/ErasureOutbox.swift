@@ -26,6 +26,8 @@ final class ErasureOutbox {
   private static let pageRows = 500
   private static let selectWaiting = "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ?"
 
+  /// When the erasures that a restore is repeating began, by ID. They keep that time.
+  var repeatedSeconds: [UUID: Int64] = [:]
   private let session: AvailableSession
   private let clock: any Clock
   /// It gets the log before it is registered.
@@ -83,10 +85,11 @@ final class ErasureOutbox {
   }
 
   func add(_ kind: Erasure.Kind, _ id: UUID) async throws(QueryFailure) {
+    let milliseconds = repeatedSeconds[id].map { $0 * 1000 } ?? clock.wallMilliseconds
     for target in try await recipients() {
       _ = try await session.execute(
         "INSERT INTO marquee.backup_erasures (target, id, kind, erased_at) VALUES (?, ?, ?, ?)",
-        [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(clock.wallMilliseconds)])
+        [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(milliseconds)])
       hasOwnWork = true
     }
   }

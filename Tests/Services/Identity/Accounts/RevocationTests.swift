@@ -74,6 +74,76 @@ private struct ListedWrites: LaterWrites {
     #expect(try restore(["accounts": [leaving]], undone: Set(RevocationKind.allCases)).erasedAccounts == [userID])
   }
 
+  private func sessionRow(_ state: LaterRow.State, turn: UInt8) throws -> [String: [LaterRow]] {
+    let sessionID = try #require(device.json?["session_id"]?.string.flatMap(UUID.init))
+    let key = [userID.bytes, Array("session".utf8), sessionID.bytes]
+    return ["accounts": [LaterRow(key: key, state: state, values: ["turn": [[0, 0, 0, 0, 0, 0, 0, turn]]])]]
+  }
+
+  /// Refreshes twice, and puts the stored turn back.
+  /// - Returns: the newest tokens.
+  private func refreshAndGoBack() throws -> SiteAnswer {
+    let newest = try bed.refresh(bed.refresh(device))
+    bed.pass(.seconds(1))
+    let row = "user_id = \(userID) AND kind = 'session' AND id = \(device.json?["session_id"]?.string ?? "")"
+    #expect(bed.bed.error("UPDATE marquee_strong.accounts SET turn = 1 WHERE \(row)") == "")
+    bed.pass(.seconds(1))
+    return newest
+  }
+
+  @Test(arguments: [false, true])
+  func aLaterTurnIsKeptWhateverIsUndone(hasEnded: Bool) throws {
+    let state: LaterRow.State = hasEnded ? .deleted : .written
+    let newest = try refreshAndGoBack()
+    let found = try restore(sessionRow(state, turn: 3), undone: Set(RevocationKind.allCases)).revocations
+    #expect(found.map(\.kind) == (hasEnded ? [.signOuts] : []))
+    #expect(bed.bed.rows("SELECT id FROM marquee_strong.accounts WHERE turn = 3 ALLOW FILTERING").count == 1)
+    #expect(try [bed.refresh(device).status, bed.refresh(newest).status] == [403, 403])
+  }
+
+  @Test func aTokenOfAnUnknownLaterTurnIsTheNewest() throws {
+    let newest = try refreshAndGoBack()
+    let next = try bed.refresh(newest)
+    #expect(try [next.status, bed.refresh(newest).status, bed.refresh(next).status] == [200, 200, 200])
+    #expect(try bed.refresh(device).status == 403)
+  }
+
+  @Test func aLaterSignOutEndsARefreshedSession() throws {
+    #expect(try restore(sessionRow(.deleted, turn: 1)).revocations.map(\.subjects) == [["account \(userID)"]])
+    #expect(try bed.refresh(device).status == 403)
+  }
+
+  private func profileRow(_ id: UUID, level: String) -> LaterRow {
+    LaterRow(key: [userID.bytes, id.bytes], state: .written, values: ["maturity_level": [Array(level.utf8)]])
+  }
+
+  private func shownProfiles() throws -> [JSON] {
+    try bed.ask(.get, "/api/v1/profiles", as: device).json?["profiles"]?.array ?? []
+  }
+
+  @Test func onlyAStricterMaturityLevelIsKept() throws {
+    for (later, expected, notes) in [
+      ("teen", "teen", 1), ("kids", "kids", 1), ("teen", "kids", 0), ("adult", "kids", 0),
+    ] {
+      let done = try restore(["profiles": [profileRow(Registration.firstProfileID(of: userID), level: later)]])
+      #expect(try shownProfiles().map { $0["maturity_level"]?.string } == [expected])
+      #expect(done.notes.count { $0.contains("\(userID)") } == notes)
+    }
+  }
+
+  @Test func theLastProfileIsReplacedAtTheStrictestLaterLevel() throws {
+    let first = Registration.firstProfileID(of: userID)
+    let rows = [
+      profileRow(UUID(high: 1, low: 2), level: "teen"), LaterRow(key: [userID.bytes, first.bytes], state: .deleted),
+    ]
+    for _ in 0..<2 {
+      try restore(["profiles": rows])
+      let shown = try shownProfiles()
+      #expect(shown.map { $0["maturity_level"]?.string } == ["teen"])
+      #expect(shown.first?["profile_id"]?.string != "\(first)")
+    }
+  }
+
   @Test func aLaterPINLocksItsProfile() throws {
     let values = ["lock_id": [UUID(high: 1, low: 2).bytes], "pin": laterHash]
     let rows = [Registration.firstProfileID(of: userID), UUID(high: 3, low: 4)].map {

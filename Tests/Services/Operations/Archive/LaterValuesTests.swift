@@ -113,6 +113,13 @@ import World
     #expect(try later(than: 5000, restored: restored, maxBytes: maxBytes) == deleted)
   }
 
+  @Test func severalPassesFindEveryRowOfManyChunksOnce() throws {
+    let value = String(repeating: "v", count: 100)
+    try backUp((0..<250).map { write($0, value, at: 6000) }, of: table, at: 7000)
+    let expected = Dictionary(uniqueKeysWithValues: (0..<250).map { (UInt8($0), value) })
+    #expect(try later(than: 5000, maxBytes: 10_000) == expected)
+  }
+
   @Test func aTruncatedTableHasNoDeletions() throws {
     try backUp([write(9, "new", at: 6000)], of: Self.table(incarnation: 5, valueID: 1), at: 30 * Self.day)
     #expect(try later(than: 5000, restored: [write(1, "old", at: 100)]) == [:])
