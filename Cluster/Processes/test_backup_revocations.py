@@ -1,6 +1,7 @@
 """A restored cluster keeps later revocations, and writes to its original's target only once it has adopted it."""
 
 import json
+import shutil
 import time
 
 import backups
@@ -82,3 +83,89 @@ def test_revocations_stay_unless_undone_and_erasures_wait_for_the_adoption(direc
         wait_until(lambda: list(target.glob(f"erasures/*/*-account-{ada['user_id']}")), 30, "the erasure is sent")
         assert "its erasures wait" not in command(cluster, "doctor")
         assert backups.run(cluster, "create", "--to", target)["backups"][0]["history"] != "0"
+
+
+def refresh(tokens):
+    return ask(1, "POST", "/sessions/refresh", {"refresh_token": tokens["refresh_token"]})
+
+
+def take_token_secret(cluster, directory):
+    """Restarts the cluster with the old one's secret, so that it accepts the old tokens."""
+    cluster.stop(1)
+    shutil.copy(directory / "old/cluster/token-secret", cluster.directory / "token-secret")
+    cluster.start(1)
+
+
+def test_a_one_off_backup_keeps_devices_signed_in_and_profiles_deleted(directory):
+    target = directory / "target"
+    history = "SELECT video_id FROM marquee.viewing_history"
+
+    def doctor(cluster):
+        return " ".join(cluster.run("doctor", *backups.words(cluster)[1:]).stdout.split())
+
+    def erasures():
+        return sorted(path.name for path in target.glob("erasures/*/*"))
+
+    with harness.running_cluster(directory / "old") as cluster, session() as opened:
+        cluster.marquee("schema", "apply", *backups.words(cluster)[1:])
+        ada, bob = (sign_up(1, f"{name}@example.org")[1] for name in ("ada", "bob"))
+        guest = ask(1, "POST", "/profiles", {"name": "Guest"}, ada["access_token"])[1]["profile_id"]
+        opened.execute(
+            f"INSERT INTO marquee.viewing_history (profile_id, watched_at, video_id) VALUES ({guest}, 1, 'a')"
+        )
+        second = backups.run(cluster, "create", "--to", target)["backups"][0]["at_ms"] // 1000
+        newest = refresh(refresh(ada)[1])[1]
+        assert ask(1, "DELETE", f"/profiles/{guest}", None, ada["access_token"])[0] == 204
+        assert ask(1, "POST", "/account/erasure", {"password": PASSWORD}, bob["access_token"])[0] == 204
+        wait_until(lambda: len(erasures()) == 3, 30, "the target lists two profiles and an account")
+    listed = erasures()
+
+    with harness.running_cluster(directory / "new", 1, f"backup: {{target: {target}}}\n") as cluster:
+        take_token_secret(cluster, directory)
+        notes = " ".join(backups.run(cluster, "restore")["notes"])
+        assert f"knows of revocations up to {backups.time_text(second)}" in notes
+        assert f"stay deleted. The accounts: {ada['user_id']}." in notes and "first remove backup.target" in notes
+        assert refresh(newest)[0] == 200 and refresh(ada)[0] == 403
+        token = ask(1, "POST", "/sessions", {"email": "ada@example.org", "password": PASSWORD})[1]["access_token"]
+        (profile,) = ask(1, "GET", "/profiles", None, token)[1]["profiles"]
+        assert profile["profile_id"] != guest
+        assert "is refused" in backups.run(cluster, "prune", "--dry-run")["notes"][0]
+
+        wait_until(lambda: "cannot ship" in doctor(cluster), 30, "the node has tried to ship")
+        assert "remove backup.target" in doctor(cluster)
+        backups.run(cluster, "adopt", target)
+        assert "backup adopt" not in doctor(cluster)
+        with session() as opened:
+            assert not list(opened.execute(history))
+            wait_until(lambda: not list(opened.execute("SELECT id FROM marquee.backup_erasures")), 60, "all are sent")
+        assert erasures() == listed
+
+
+def test_later_refreshes_and_lower_levels_stay_but_a_delete_by_mistake_is_undone(directory):
+    target = directory / "target"
+    with harness.running_cluster(directory / "old") as cluster, session() as opened:
+        cluster.marquee("schema", "apply", *backups.words(cluster)[1:])
+        ada = sign_up(1, "ada@example.org")[1]
+        token = ada["access_token"]
+        idle = sign_up(1, "bob@example.org")[1]
+        child, lost = (
+            ask(1, "POST", "/profiles", {"name": name}, token)[1]["profile_id"] for name in ("Child", "Lost")
+        )
+        second = backups.run(cluster, "create", "--to", target)["backups"][0]["at_ms"] // 1000
+        wait_until(lambda: time.time() > second + 1, 10, "the changes come later")
+        assert refresh(refresh(ada)[1])[0] == 200
+        assert ask(1, "PUT", f"/profiles/{child}", {"name": "Child", "maturity_level": "kids"}, token)[0] == 204
+        opened.execute(f"DELETE FROM marquee.profiles WHERE user_id = {ada['user_id']} AND profile_id = {lost}")
+        later = backups.run(cluster, "create", "--to", target)["backups"][0]["at_ms"] // 1000
+
+    with harness.running_cluster(directory / "new") as cluster:
+        take_token_secret(cluster, directory)
+        undo = ("--undo", "sign-outs,passwords")
+        notes = backups.run(cluster, "restore", "--from", target, "--at", backups.time_text(second), *undo)["notes"]
+        assert f"knows of revocations up to {backups.time_text(later)}" in notes[-1]
+        assert (refresh(ada)[0], refresh(idle)[0]) == (403, 200)
+        token = ask(1, "POST", "/sessions", {"email": "ada@example.org", "password": PASSWORD})[1]["access_token"]
+        levels = {
+            one["profile_id"]: one["maturity_level"] for one in ask(1, "GET", "/profiles", None, token)[1]["profiles"]
+        }
+        assert (levels[child], levels[lost]) == ("kids", "adult")

@@ -101,6 +101,8 @@ struct BackupActions {
 
   private func prune(_ target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
     if !request.isDryRun || target.cluster == context.clusterID { try await context.checkMayChange(target) }
+    let refusal = "A prune without --dry-run is refused, because \(target.ownershipRefusal)."
+    let notes = target.cluster == context.clusterID ? [] : [refusal]
     let cutoff = context.tables.nowSeconds - (request.keepSeconds ?? Int64(context.settings.retentionSeconds))
     return try await context.locking(request.isDryRun ? .shared : .exclusive, of: target, progress) { lock in
       progress.begin("Pruning")
@@ -108,7 +110,7 @@ struct BackupActions {
       try await pruning.run(cutoffSeconds: cutoff)
       return BackupResult(
         target: "\(target.address)", objects: pruning.removedObjects,
-        removedBackups: pruning.removedBases.map(\.description), notes: pruning.note.map { [$0] } ?? [])
+        removedBackups: pruning.removedBases.map(\.description), notes: notes + (pruning.note.map { [$0] } ?? []))
     }
   }
 

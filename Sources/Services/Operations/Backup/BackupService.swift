@@ -117,7 +117,10 @@ public final class BackupService: Service {
 
   public func review() async {
     guard !context.host.isStoreExternal else { return }
-    await waitBriefly { [self] in unadopted = try await RegisteredTargets(context: context).unadopted() }
+    await waitBriefly { [self] in
+      unadopted = try await RegisteredTargets(context: context).unadopted()
+      try await continuous?.shipper.refresh(ifOlderThan: .seconds(1))
+    }
   }
 
   /// The body goes on if it takes longer.
@@ -140,11 +143,12 @@ public final class BackupService: Service {
         "restore", "table \(TableName($0)) is an unfinished restore",
         remedy: "unless it is running, run it again, or `marquee backup abandon --table \(TableName($0))`")
     }
-    let waiting = unadopted.map {
-      ServiceFinding(
-        "backup", "\($0) belongs to another cluster, so this one writes nothing there, and its erasures wait",
-        remedy: "if this cluster replaces that one, run `marquee backup adopt \($0)`; if it is only a copy, `marquee"
-          + " backup forget \($0)`")
+    let waiting = unadopted.map { address in
+      let condition = address == continuous?.shipper.address ? "remove backup.target from the configuration, then " : ""
+      return ServiceFinding(
+        "backup", "\(address) belongs to another cluster, so this one writes nothing there, and its erasures wait",
+        remedy: "if this cluster replaces that one, run `marquee backup adopt \(address)`; if it is only a copy,"
+          + " \(condition)run `marquee backup forget \(address)`")
     }
     return unfinished + waiting
       + problems.map { ServiceFinding("backup", $0, remedy: "see \"Troubleshooting\" in the manual's backup page") }

@@ -37,6 +37,8 @@ final class LogShipper {
   /// `neededLogs` when the current segment began.
   private var neededBefore = Int.max
   private var failure: String?
+  /// The failure is that the target could not be opened, or that this cluster is a copy. An adoption ends that.
+  private var isLockedOut = false
   /// When the target last had everything.
   private var caughtUpAt: Instant?
   private var heldRounds = 0
@@ -64,13 +66,19 @@ final class LogShipper {
   func open() async throws -> BackupTarget {
     let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: !hasOpened))
     hasOpened = true
+    if isLockedOut, !histories.isCopy {
+      isLockedOut = false
+      failure = nil
+    }
     return target
   }
 
   func ship() async throws {
     guard isReady else { return }
+    var isOpen = false
     do {
       let target = try await open()
+      isOpen = true
       try await histories.check(target)
       heldRounds = histories.isCleared ? 0 : heldRounds + 1
       if histories.isInDoubt || heldRounds > Self.maxQuietRounds { throw histories.refusal }
@@ -88,6 +96,7 @@ final class LogShipper {
       caughtUpAt = context.world.clock.now
     } catch {
       failure = operatorText(error)
+      isLockedOut = !isOpen || histories.isCopy
       throw error
     }
   }
