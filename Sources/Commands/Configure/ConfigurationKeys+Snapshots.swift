@@ -18,7 +18,7 @@ extension ConfigurationKey {
         section: "snapshots", name: "max_count", kind: .integer(\.values.snapshots.maxCount, 1...1_000),
         comment:
           "The node refuses to take more snapshots than this. Automatic ones count separately, and a new one"
-          + " replaces the oldest."),
+          + " replaces the oldest of the table that has the most."),
     ]
   }
 }

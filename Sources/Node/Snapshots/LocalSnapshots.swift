@@ -39,6 +39,7 @@ final class LocalSnapshots {
 
   let worker: SnapshotWorker
   let personal: PersonalTables
+  let emptyTables: EmptyTables
   /// The oldest is first.
   private(set) var all: [Snapshot] = []
   /// As last measured.
@@ -65,6 +66,7 @@ final class LocalSnapshots {
     self.metadata = metadata
     self.world = world
     self.log = log
+    emptyTables = EmptyTables(store: store)
     worker = SnapshotWorker(folder: store.snapshotFolder, world: world)
     nextMeasurement = world.clock.now
     nextExpiry = nextMeasurement
@@ -127,6 +129,7 @@ final class LocalSnapshots {
   func takeAutomatic(of dropped: [Table], in old: ClusterMetadata) {
     let tables = dropped.filter { Self.deservesSnapshot($0, in: old.schema) }
     guard settings.isAutomatic, !tables.isEmpty else { return }
+    guard tables.contains(where: emptyTables.hasRows) else { return emptyTables.add(describe(tables, in: old)) }
     let isDrop = tables.contains { metadata.snapshot.schema.table(id: $0.id) == nil }
     let name = "\(isDrop ? Self.automaticPrefixes.drop : Self.automaticPrefixes.truncate)\(metadata.snapshot.epoch)"
     let kept = all.filter { $0.manifest?.isAutomatic == true && $0.state != .removing }
@@ -256,8 +259,11 @@ final class LocalSnapshots {
   }
 
   private func removeSurplus() {
-    for snapshot in complete.filter({ $0.manifest?.isAutomatic == true }).dropLast(settings.maxCount) {
-      remove(snapshot, because: "there are more automatic snapshots than snapshots.max_count")
+    var kept = complete.filter { $0.manifest?.isAutomatic == true }
+    while kept.count > settings.maxCount {
+      let names = kept.map { ($0.manifest?.tables ?? []).map(\.table.qualifiedName) }
+      guard let index = firstToEvict(among: names) else { return }
+      remove(kept.remove(at: index), because: "there are more automatic snapshots than snapshots.max_count")
     }
   }
 

@@ -16,6 +16,9 @@ final class SnapshotCalls {
     let result: Result<Value, PeerFailure>
   }
 
+  /// Names the part of a node that had no rows. No snapshot has this name.
+  private static let emptyPartName = "-empty"
+
   private let manageCall: Call<SnapshotCommand, SnapshotOutcome>
   private let findCall: Call<SnapshotQuery, SnapshotMatch>
   private let readCall: Call<SnapshotRead, ReadResponse>
@@ -91,13 +94,19 @@ final class SnapshotCalls {
       guard let manifest = snapshot.manifest, manifest.isAutomatic else { return false }
       return manifest.tables.contains { $0.table.incarnation == query.incarnation }
     }
-    guard let snapshot = found else { return .noSnapshot }
+    guard let snapshot = found else {
+      guard let empty = snapshots.emptyTables.part(incarnation: query.incarnation) else { return .noSnapshot }
+      return .found(name: Self.emptyPartName, isAutomatic: true, empty)
+    }
     guard let manifest = snapshot.manifest else { throw Self.damage(of: snapshot) }
     let table = manifest.tables.first { $0.table.keyspace == query.keyspace && $0.table.name == query.table }
     return table.map { .found(name: snapshot.name, isAutomatic: manifest.isAutomatic, $0) } ?? .noTable
   }
 
   private func page(_ read: SnapshotRead) async throws -> ReadResponse {
+    if snapshots.emptyTables.part(incarnation: read.incarnation) != nil, read.name == Self.emptyPartName {
+      return ReadResponse(partitions: [], hasMore: false)
+    }
     guard let snapshot = snapshots.complete.first(where: { $0.name == read.name }), let manifest = snapshot.manifest,
       manifest.tables.contains(where: { $0.table.incarnation == read.incarnation })
     else { throw PeerFailure.failed("its snapshot was cleared or has expired") }
