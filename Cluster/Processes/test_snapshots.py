@@ -18,6 +18,7 @@ from test_accounts import PASSWORD, ask, sign_up
 
 CONFIGURATION = "snapshots: {max_count: 3}\n"
 ROWS = 200
+TABLES = "SELECT table_name FROM system_schema.tables"
 
 
 def refusal(cluster, line):
@@ -195,6 +196,67 @@ def test_only_a_clients_drops_keep_snapshots_and_the_newest_stay(directory):
     with running_cluster(directory / "second") as cluster:
         backups.run(cluster, "restore", "--from", directory / "target")
         assert names(cluster) == []
+
+
+def test_a_tables_only_snapshot_outlasts_other_truncations_and_can_be_merged(directory):
+    with running_cluster(directory, 2, CONFIGURATION) as cluster:
+        with session() as opened:
+            opened.execute(KEYSPACE % 1)
+            for table in ("precious", "busy", "empty_0", "empty_1", "empty_2", "empty_3"):
+                opened.execute(f"CREATE TABLE t.{table} (k int PRIMARY KEY) WITH gc_grace_seconds = 0")
+            # Only one node has the row, and after its restart only the store can tell.
+            opened.execute("INSERT INTO t.precious (k) VALUES (1)")
+        restart(cluster)
+        with session() as opened:
+            opened.execute("TRUNCATE t.precious")
+            wait_until(lambda: names(cluster), 30, "the table has a snapshot")
+            (name,) = names(cluster)
+            for number in range(4):
+                opened.execute(f"DROP TABLE t.empty_{number}")
+            assert [part["name"] for part in admin(cluster, "snapshot list")["snapshots"]] == [name]
+            for _ in range(4):
+                write_rows(opened, "INSERT INTO t.busy (k) VALUES (?)", [(k,) for k in range(40)])
+                opened.execute("TRUNCATE t.busy")
+            wait_until(lambda: all("more automatic" in cluster.log_tail(node) for node in (1, 2)), 30, "some go")
+        restart(cluster)
+        with session() as opened:
+            opened.execute("INSERT INTO t.precious (k) VALUES (2)")
+            assert "--merge" in refusal(cluster, f"restore {name} t.precious")
+            assert "not both" in refusal(cluster, f"restore {name} t.precious --merge --as busy")
+            merged = admin(cluster, f"snapshot restore {name} t.precious --merge")
+            assert merged["warnings"] == [] and "may be back" in merged["notes"][0]
+            assert sorted(row.k for row in opened.execute("SELECT k FROM t.precious")) == [1, 2]
+            admin(cluster, "snapshot take --name own")
+            time.sleep(1)
+            assert "deleted rows would come back" in refusal(cluster, "restore own t.precious --merge")
+
+
+def restart(cluster):
+    for node in (1, 2):
+        cluster.stop(node)
+    for node in (1, 2):
+        cluster.start(node)
+    wait_until(lambda: cluster.run("snapshot", "list", *admin_options(cluster)).returncode == 0, 30, "both answer")
+
+
+def test_a_table_of_the_services_is_merged_back_without_erased_accounts(directory):
+    with running_cluster(directory) as cluster, session() as opened:
+        cluster.marquee("schema", "apply", *admin_options(cluster))
+        ada, bob = (sign_up(1, f"{name}@example.org")[1] for name in ("ada", "bob"))
+
+        def has_profiles():
+            return list(opened.execute(f"{TABLES} WHERE keyspace_name = 'marquee' AND table_name = 'profiles'"))
+
+        for statement, prefix in (("TRUNCATE", "truncated-"), ("DROP TABLE", "dropped-")):
+            opened.execute(f"{statement} marquee.profiles")
+            wait_until(lambda p=prefix: has_profiles() and p in str(names(cluster)), 60, "both exist")
+            if statement == "TRUNCATE":
+                assert ask(1, "POST", "/account/erasure", {"password": PASSWORD}, bob["access_token"])[0] == 204
+            admin(cluster, f"snapshot restore {names(cluster)[0]} marquee.profiles --merge")
+            owners = [str(row.user_id) for row in opened.execute("SELECT user_id FROM marquee.profiles")]
+            assert owners == [ada["user_id"]]
+        admin(cluster, "snapshot take --name own")
+        assert "revive a session" in refusal(cluster, "restore own marquee_strong.accounts --merge")
 
 
 @contextmanager

@@ -35,14 +35,15 @@ extension Command {
         options: [OptionRule(name: "--all", help: "Removes all snapshots, including automatic ones."), local],
         notes: "Exits with 1 if a node has not removed it.", clearSnapshots),
       .remote(
-        ["snapshot", "restore"], "Copies a table from a snapshot into a new table.",
+        ["snapshot", "restore"], "Copies a table from a snapshot into a new table, or into the table itself.",
         positions: ["NAME", "KEYSPACE.TABLE"],
         options: [
           OptionRule(name: "--as", value: "[KEYSPACE.]TABLE", help: "The new table. The default is the old name."),
+          OptionRule(name: "--merge", help: "Adds the rows to the table itself. Newer writes and deletions win."),
           OptionRule(name: "--allow-partial", help: "Goes on if some token ranges are in no reachable snapshot."),
         ],
         notes:
-          "It merges the snapshots of all nodes, keeps write times and TTLs, and never changes an existing table. If it"
+          "It merges the snapshots of all nodes, keeps write times and TTLs, and overwrites nothing. If it"
           + " is interrupted, run it again. Exits with 1 if ranges are missing. After Ctrl-C the restore goes on.",
         restoreSnapshot),
     ]
@@ -90,6 +91,7 @@ extension Command {
     request.keyspace = keyspace
     request.table = table
     request.allowsPartial = arguments.has("--allow-partial")
+    if arguments.has("--merge") { request.merges = true }
     if let target = arguments.text("--as") {
       let names = try exactNames([target])
       request.newKeyspace = names.dropLast().last

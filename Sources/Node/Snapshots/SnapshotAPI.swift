@@ -116,6 +116,7 @@ public struct SnapshotRestoreRequest: APIObject, Sendable {
   public var newKeyspace: String?
   public var newTable: String?
   public var allowsPartial = false
+  public var merges: Bool?
 
   public mutating func list(_ field: inout APIFields) {
     field("name", &name, "The snapshot's name.")
@@ -129,6 +130,7 @@ public struct SnapshotRestoreRequest: APIObject, Sendable {
       try Self.identifier(from: $0, maxBytes: Self.maxTableNameBytes)
     }
     field("allow_partial", &allowsPartial, "Goes on if some ranges are in no reachable snapshot.", presence: .defaulted)
+    field("merge", &merges, "If true, it adds the rows to the table itself.")
   }
 
   private static func identifier(from value: RequestValue, maxBytes: Int) throws(Problem) -> String {
@@ -155,7 +157,7 @@ public struct SnapshotRestoreProgress: APIObject, Sendable {
   public mutating func list(_ field: inout APIFields) {
     field("id", &id, format: "uuid")
     field("is_done", &isDone)
-    field("table", &table, "The new table, with its keyspace.")
+    field("table", &table, "The table that gets the rows, with its keyspace.")
     field("done_percent", &donePercent, "The share of the ring that it has passed.")
     field("rows", &rows, "The rows written so far, including deleted and expired ones.")
     field("missing_percent", &missingPercent, "The share of the ring that was in no reachable snapshot.")

@@ -1,4 +1,4 @@
-// A running restore of one table: it merges the nodes' snapshots page by page, and writes the rows to a new table.
+// A running restore of one table: it merges the nodes' snapshots page by page, and writes the rows to a table.
 //
 // The rows keep their write times, so writing them again does no harm. An interrupted restore is simply run again.
 
@@ -44,11 +44,26 @@ final class SnapshotRestore {
   }
 
   func run(with restorer: TableRestorer) async {
+    await reporting { try await restorer.run(plan.source, fill: fill) }
+  }
+
+  func run(_ merge: SnapshotRestorePlan.Merge) async {
+    await reporting {
+      _ = try await fill(merge.copy)
+      return merge.notes
+    }
+  }
+
+  /// - Returns: whether no range was missing.
+  private func fill(_ copy: TableCopy) async throws -> Bool {
+    for segment in TokenSet.segments(of: sources.map(\.tokens)) { try await restore(segment, copy) }
+    return missing.isEmpty
+  }
+
+  /// - Parameter work: returns notes.
+  private func reporting(_ work: () async throws -> [String]) async {
     do {
-      let notes = try await restorer.run(plan.source) { copy in
-        for segment in TokenSet.segments(of: sources.map(\.tokens)) { try await restore(segment, copy) }
-        return missing.isEmpty
-      }
+      let notes = try await work()
       progress.notes = notes
     } catch {
       progress.failure = (error as? QueryFailure)?.message ?? "\(error)"

@@ -17,6 +17,13 @@ struct SnapshotRestorePlan {
     let part: SnapshotTable
     /// The ranges for which it is read.
     var tokens: TokenSet
+    /// Nil if the node has not listed it.
+    var takenSeconds: Int64?
+  }
+
+  struct Merge {
+    let copy: TableCopy
+    let notes: [String]
   }
 
   /// Parts that were taken up to so many seconds apart belong together, as far as `gc_grace_seconds` allows.
@@ -31,6 +38,7 @@ struct SnapshotRestorePlan {
 
   var keyspace: String { request.newKeyspace ?? request.keyspace }
   var table: String { request.newTable ?? request.table }
+  var destination: TableName { TableName(keyspace: keyspace, table: table) }
   /// The new table's comment until it is complete. The same restore may go on with such a table.
   var unfinishedComment: String {
     let source = original.table
@@ -60,21 +68,25 @@ struct SnapshotRestorePlan {
     original = newest.part
     warnings = answers.filter { answer in !sources.contains { $0.member.hostID == answer.member.hostID } }.map(
       Self.text)
-    if !newest.isAutomatic { await setAsideEarlierParts(calls) }
+    await findTimes(calls)
+    if !newest.isAutomatic { setAsideEarlierParts() }
+  }
+
+  private mutating func findTimes(_ calls: SnapshotCalls) async {
+    for answer in await calls.manage(.list, isLocal: false) {
+      guard let index = sources.firstIndex(where: { $0.member.hostID == answer.member.hostID }) else { continue }
+      let part = (try? answer.result.get())?.list.snapshots.first { $0.name == sources[index].name }
+      sources[index].takenSeconds = part?.createdMilliseconds.map { $0 / 1000 }
+    }
   }
 
   /// A node that was down for `snapshot clear` keeps its part when the name is used again. That part may have rows
   /// whose tombstones have been purged since, so it is read only for ranges that no newer part has.
-  private mutating func setAsideEarlierParts(_ calls: SnapshotCalls) async {
-    var taken: [UUID: Int64] = [:]
-    for answer in await calls.manage(.list, isLocal: false) {
-      let part = (try? answer.result.get())?.list.snapshots.first { $0.name == request.name }
-      taken[answer.member.hostID] = part?.createdMilliseconds.map { $0 / 1000 }
-    }
-    guard let newest = sources.compactMap({ taken[$0.member.hostID] }).max() else { return }
+  private mutating func setAsideEarlierParts() {
+    guard let newest = sources.compactMap(\.takenSeconds).max() else { return }
     let grace = Int64(original.table.options.gcGraceSeconds)
     let limit = min(max(grace, Self.spreadSeconds.lowerBound), Self.spreadSeconds.upperBound)
-    func age(_ source: Source) -> Int64 { newest - (taken[source.member.hostID] ?? newest) }
+    func age(_ source: Source) -> Int64 { newest - (source.takenSeconds ?? newest) }
     let covered = TokenSet(sources.filter { age($0) <= limit }.flatMap(\.tokens.ranges))
     for (index, source) in sources.enumerated() where age(source) > limit {
       sources[index].tokens = source.tokens.subtracting(covered)
@@ -83,7 +95,7 @@ struct SnapshotRestorePlan {
     }
   }
 
-  /// - Throws: if the restore would touch an existing table, escape erasures, or lose ranges without permission.
+  /// - Throws: if the restore would escape erasures, or touch an existing table or lose ranges without permission.
   func check(in schema: Schema, personal: PersonalTables) throws(Problem) {
     if keyspace != request.keyspace, schema.keyspaces[keyspace] == nil {
       throw Problem(404, "unknown-keyspace", "Unknown keyspace \(keyspace)", "Create it first, or name another one.")
@@ -92,15 +104,31 @@ struct SnapshotRestorePlan {
     if let source, personal.original(keyspace: keyspace, name: table)?.qualifiedName != source.qualifiedName {
       throw .badRequest("\(source.copyNamingRule).", pointer: "/new_table")
     }
-    if let existing = schema.table(keyspace, table), existing.options.comment != unfinishedComment {
+    if request.merges != true, existingTable(in: schema) != nil {
+      let merging = destination == TableName(original.table) ? ", or add the old rows to it with --merge" : ""
       throw Problem(
         409, "table-exists", "Table \(keyspace).\(table) exists",
-        "A restore never changes an existing table. Give a new name with --as.")
+        "A restore overwrites nothing. Give a new name with --as\(merging).")
     }
     let missing = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.tokens.ranges)))
     guard missing.isEmpty || request.allowsPartial else {
       throw Problem(409, "incomplete-snapshot", "The snapshot is incomplete", Self.text(of: missing, warnings))
     }
+  }
+
+  /// Unless this restore has left it unfinished.
+  private func existingTable(in schema: Schema) -> Table? {
+    schema.table(destination).flatMap { $0.options.comment == unfinishedComment ? nil : $0 }
+  }
+
+  /// Nil if the restore makes a new table.
+  func merge(in schema: Schema, nowSeconds: Int64) throws(RestoreRefusal) -> Merge? {
+    guard request.merges == true else { return nil }
+    try MergeCheck.check(source: TableName(original.table), destination: destination)
+    guard let existing = existingTable(in: schema) else { return nil }
+    let check = MergeCheck(try TableCopy(of: original.table, into: existing, in: schema))
+    let oldest = sources.filter { !$0.tokens.isEmpty }.compactMap(\.takenSeconds).min() ?? 0
+    return Merge(copy: check.copy, notes: try check.notes(from: "snapshot", ageSeconds: nowSeconds - oldest))
   }
 
   static func text(of missing: TokenSet, _ warnings: [String]) -> String {

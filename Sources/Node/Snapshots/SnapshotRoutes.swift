@@ -69,7 +69,7 @@ struct SnapshotRoutes {
     [
       Route(
         .post, "/snapshot-restores", access: .operations, listener: .admin, operation: "startSnapshotRestore",
-        summary: "Starts to copy a table from the nodes' snapshots into a new table.",
+        summary: "Starts to copy a table from the nodes' snapshots into a new table, or into the table itself.",
         body: .request(SnapshotRestoreRequest.self),
         answers: [
           (202, "The restore has started."), (400, "The request is malformed."),
@@ -124,10 +124,14 @@ struct SnapshotRoutes {
     let plan = try await SnapshotRestorePlan(request, calls: node.snapshotCalls)
     try plan.check(in: node.metadata.snapshot.schema, personal: node.snapshots.personal)
     let restorer = TableRestorer(
-      to: TableName(keyspace: plan.keyspace, table: plan.table),
+      to: plan.destination,
       personal: node.snapshots.personal.original(keyspace: plan.keyspace, name: plan.table), tables: node.storedTables,
       entropy: node.world.entropy)
-    do { try restorer.check(plan.source) } catch { throw error.problem }
+    let merge: SnapshotRestorePlan.Merge?
+    do throws(RestoreRefusal) {
+      merge = try plan.merge(in: node.metadata.snapshot.schema, nowSeconds: node.world.clock.wallSeconds)
+      if merge == nil { try restorer.check(plan.source) }
+    } catch { throw error.problem }
     let erased = ErasedRows(
       of: plan.original.table, personal: node.snapshots.personal, services: services, stored: node.storedTables)
     let id = node.world.entropy.uuid()
@@ -136,7 +140,9 @@ struct SnapshotRoutes {
         id: id, plan, erased: erased, calls: node.snapshotCalls, stored: node.storedTables,
         world: node.world)
     }
-    node.world.spawner.spawn { await restore.run(with: restorer) }
+    node.world.spawner.spawn {
+      if let merge { await restore.run(merge) } else { await restore.run(with: restorer) }
+    }
     return restore.progress
   }
 }

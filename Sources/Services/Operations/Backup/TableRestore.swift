@@ -49,9 +49,14 @@ struct TableRestore {
     let erasures = try await erasures(after: found.plan.base)
     if ServiceTable.keyspaces.contains(source.keyspace) { result.report(erasures) }
     if let existing, resumed == nil {
-      let merge = MergeCheck(copy: try TableCopy(of: found.table, into: existing, in: schema), plan: found.plan)
-      result.notes += try merge.notes(
-        isNewest: point.seconds == nil && !found.plan.isSuperseded, nowSeconds: context.tables.nowSeconds)
+      let merge = MergeCheck(try TableCopy(of: found.table, into: existing, in: schema))
+      let isNewest = point.seconds == nil && !found.plan.isSuperseded
+      if isNewest, !merge.wasEmptied, found.plan.seconds > found.plan.base.seconds {
+        throw BackupFailure(
+          "the newest state of \(destination) is the table itself: give --at a time before the rows were lost")
+      }
+      let ageSeconds = context.tables.nowSeconds - found.plan.base.beganSeconds
+      result.notes += try merge.notes(from: "backup", ageSeconds: ageSeconds)
       try await write(found, into: existing, erasures, isResumable: false)
     } else {
       let mark = RestoreMark(source: "\(source)", target: target, plan: found.plan).comment
@@ -66,25 +71,16 @@ struct TableRestore {
     return result
   }
 
-  private func checkDestination(merges: Bool) throws(BackupFailure) {
+  private func checkDestination(merges: Bool) throws {
     // A cluster that has never been changed has no level yet.
     if context.snapshot.schema.hasTables { try context.checkLevel() }
     guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
     let keyspace = destination.keyspace
     guard source.keyspace != Schema.traces.name else { throw BackupFailure("a backup has no traces") }
-    guard !merges || destination == source else {
-      throw BackupFailure(
-        "the deletions of \(source) would remove rows of \(destination): give --as or --merge, not both")
-    }
+    if merges || destination == source { try MergeCheck.check(source: source, destination: destination) }
     if let personal = context.personalTable(source), !personal.isOrHasCopy(keyspace: keyspace, name: destination.table)
     {
       throw BackupFailure(personal.copyNamingRule)
-    }
-    let isStrong = ServiceTable.keyspaces.contains(keyspace) && keyspace != ServiceTable.mainKeyspace
-    guard !isStrong || destination != source else {
-      throw BackupFailure(
-        "old rows in \(destination) could repeat a payment or revive a session: restore it under a new name with --as,"
-          + " or restore the whole cluster")
     }
   }
 
