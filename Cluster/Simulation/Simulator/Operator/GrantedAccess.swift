@@ -26,6 +26,7 @@ struct GrantedAccess {
   private let leaver: Customer
   /// Only restored clusters erase this one.
   let bystander: Customer
+  private var household: GrantedHousehold
   private var changes: Set<Change> = []
 
   init(on site: OperatedCluster) throws {
@@ -33,6 +34,7 @@ struct GrantedAccess {
     changer = try Self.signUp("bob", on: site)
     leaver = try Self.signUp("cy", on: site)
     bystander = try Self.signUp("dee", on: site)
+    household = try GrantedHousehold(on: site)
     for name in ["eve", "fay"] {
       try site.require(
         .put, "/staff/\(name)", .object(["password": Self.oldPassword, "roles": .array(["support", "content"])]))
@@ -61,6 +63,7 @@ struct GrantedAccess {
   /// Always erases an account, and makes most of the other changes.
   mutating func revoke(on site: OperatedCluster, random: inout SeededGenerator) throws {
     try site.require(.delete, "/accounts/\(erased.email)")
+    try household.change(on: site, random: &random)
     for change in Change.allCases where !random.oneIn([.liftTakeDown, .signOut].contains(change) ? 2 : 5) {
       changes.insert(change)
       try make(change, on: site)
@@ -102,6 +105,7 @@ struct GrantedAccess {
       !changes.isDisjoint(with: causes) && !undone.contains(kind)
     }
     try expect(isSignedIn(bystander), true, "an untouched session")
+    try household.check(restored)
     try expect(isSignedIn(leaver), !isKept(.signOuts, .signOut, .signOutBySupport), "a session")
     let endsOthers =
       isKept(.signOuts, .changePassword) || (changes.contains(.changePassword) && undone.contains(.passwords))
