@@ -62,8 +62,8 @@ extension Command {
       .remote(
         ["backup", "forget"], "Stops adding this cluster's erasures to a target.", positions: ["TARGET"],
         notes:
-          "Use it once the target's backups are deleted, or on a cluster that is only a copy. It deletes nothing, and is"
-          + " refused for the nodes' backup.target."
+          "Use it once the target's backups are deleted, or on a cluster that is only a copy. It deletes nothing, and"
+          + " is refused for the nodes' backup.target."
       ) { try backupJob(BackupRequest(.forget), $0, target: $0.words[0]) },
     ]
   }

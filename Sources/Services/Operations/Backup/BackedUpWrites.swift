@@ -8,7 +8,6 @@ import Web
 /// Loop-bound.
 final class BackedUpWrites: LaterWrites {
   private static let pageRows = 5000
-  private static let profilesTable = "marquee.profiles"
 
   private let work: SharedWork
   private let plan: RestorePlan
@@ -56,14 +55,15 @@ final class BackedUpWrites: LaterWrites {
   func eachRow(
     of table: ServiceTable, columns: [String], clustering: [String], _ visit: (LaterRow) async throws -> Void
   ) async throws {
-    guard table.qualifiedName == Self.profilesTable else {
+    let restored = work.context.snapshot.schema.table(table.keyspace, table.name)
+    guard let restored, restored.clustering.map(\.name) == ["profile_id"] else {
       return try await readRevocations(table, columns: columns, clustering: clustering, visit)
     }
-    // A profile's deletion is an erasure. A tombstone without one may be the accident that the restore undoes.
+    // Each row is a profile's, whose deletion is an erasure. A tombstone without one may be an accident to undo.
     try await readRevocations(table, columns: columns, clustering: clustering) {
       if $0.state != .deleted { try await visit($0) }
     }
-    try await eachDeletedProfile(in: table, visit)
+    try await eachDeletedProfile(in: restored, visit)
   }
 
   /// Those that the target lists, and those that its later writes show waiting to be listed.
@@ -81,9 +81,9 @@ final class BackedUpWrites: LaterWrites {
   }
 
   /// An erasure does not name its profile's account, so the restored table is searched.
-  private func eachDeletedProfile(in profiles: ServiceTable, _ visit: (LaterRow) async throws -> Void) async throws {
+  private func eachDeletedProfile(in table: Table, _ visit: (LaterRow) async throws -> Void) async throws {
     let ids = Set(try await erasures().filter { $0.kind == .profile }.map(\.id.bytes))
-    guard !ids.isEmpty, let table = work.context.snapshot.schema.table(profiles.keyspace, profiles.name) else { return }
+    guard !ids.isEmpty else { return }
     var cursor: ReadCursor?
     repeat {
       guard let page = try await work.context.read(table, .all, after: cursor, maxRows: Self.pageRows) else { return }
