@@ -309,7 +309,7 @@ snapshots:
   # An automatic snapshot is removed after this many seconds, or when the disk fills up.
   auto_snapshot_ttl_seconds: 86400
   # The node refuses to take more snapshots than this. Automatic ones count separately, and a new one
-  # replaces the oldest.
+  # replaces the oldest of the table that has the most.
   max_count: 32
 
 # A Cassandra cluster that holds the services' keyspaces instead of the embedded store.
