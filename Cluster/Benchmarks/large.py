@@ -144,11 +144,12 @@ class Bench:
             bars.append(Bar(f"{load.name}, CPU over Cassandra's", ratio, round(1 / load.min_ratio, 3)))
         return bars
 
-    def compare_periodic(self, name: str, theirs: Server, load: Workload) -> list[Bar]:
-        """With the rows that Cassandra has. Neither side syncs a write before it acknowledges it."""
+    def compare_periodic(self, name: str, theirs: Server, load: Workload, read: Workload) -> list[Bar]:
+        """With Cassandra's rows. Like the default setting, it has had reads, which fill the cache."""
         with self.periodic(name) as ours:
             ours.fill(theirs.latte.rows, theirs.latte.value_bytes)
             ours.cpu_us(load)
+            ours.cpu_us(read)
             return self.compare(ours, theirs, [replace(load, name=f"{load.name}, periodic")])
 
     def small(self) -> list[Bar]:
@@ -158,7 +159,7 @@ class Bench:
                 server.latte.prepare("history.rn", 1)
                 server.fill(100_000, 100)
             self.warm([ours, theirs], SMALL)
-            return [idle, *self.compare(ours, theirs, SMALL), *self.compare_periodic("small", theirs, SMALL[0])]
+            return [idle, *self.compare(ours, theirs, SMALL), *self.compare_periodic("small", theirs, *SMALL[:2])]
 
     def large(self) -> list[Bar]:
         with self.marquee("large") as (_, ours), self.cassandra("large") as (_, theirs):
@@ -167,7 +168,7 @@ class Bench:
             for server in (ours, theirs):
                 server.fill(LARGE_ROWS, LARGE_BYTES)
             bars = self.compare(ours, theirs, [OVERWRITE, RANDOM_READ])
-            return bars + self.compare_periodic("large", theirs, OVERWRITE)
+            return bars + self.compare_periodic("large", theirs, OVERWRITE, RANDOM_READ)
 
     def cold(self) -> list[Bar]:
         """A thousand rows are read again and again, while other clients read all."""
