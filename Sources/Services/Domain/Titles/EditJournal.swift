@@ -2,7 +2,7 @@
 //
 // An edit takes the journal's lease, reads what it needs, and stores its writes. One lightweight transaction, guarded
 // by the lease's fence, then commits it with a timestamp above that of the edit before. Only then are the rows written.
-// If that is interrupted, the next holder of the lease writes them again, with the same timestamp, before it reads
+// If that is interrupted, the next holder of the lease writes them again, with the next timestamp, before it reads
 // anything. A node that was paused can therefore neither commit a stale edit nor overwrite a later one, whatever the
 // clocks say.
 
@@ -185,8 +185,8 @@ public final class EditJournal<Edit: JournaledEdit> {
   /// - Returns: false if the lease was lost, and nothing was changed.
   private func attempt(_ plan: () async throws -> Edit?, holding lease: Lease) async throws -> Bool {
     do {
-      let head = try await session.strong.readCommitted(JournalHead.read(name))
-      try await replay(head)
+      var head = try await session.strong.readCommitted(JournalHead.read(name))
+      guard try await replay(&head, holding: lease) else { return false }
       if let edit = try await plan() {
         let timestamp = timestamp(for: edit, after: head.writtenAtMicroseconds)
         guard let id = try await commit(edit, at: timestamp, holding: lease) else { return false }
@@ -233,18 +233,26 @@ public final class EditJournal<Edit: JournaledEdit> {
     throw Problem.busy("The store did not confirm the edit. It applies whole or not at all; read the title to see.")
   }
 
-  private func replay(_ head: JournalHead) async throws {
-    guard let id = head.editID else { return }
+  /// - Returns: false if another node has the lease.
+  private func replay(_ head: inout JournalHead, holding lease: Lease) async throws -> Bool {
+    guard let id = head.editID else { return true }
     var bytes: [UInt8] = []
     for number in 0..<head.partCount {
       let rows = try await session.atQuorum.execute(
         "SELECT content FROM marquee_strong.edit_parts WHERE edit_id = ? AND part = ?", [.uuid(id), .int(number)])
       // The parts are deleted once the edit is written.
-      guard let content: Blob = try rows.first?.optional("content") else { return }
+      guard let content: Blob = try rows.first?.optional("content") else { return true }
       bytes += content.bytes
     }
+    // A list that is written twice at one timestamp has each element twice.
+    head.writtenAtMicroseconds += 2
+    let isHeld = try await session.strong.settle(
+      "UPDATE marquee_strong.edit_journals SET written_at = ? WHERE name = ? IF fence = ?",
+      [.int(head.writtenAtMicroseconds), .text(name), .int(lease.fence)])
+    guard isHeld else { return false }
     sometimes("an interrupted edit was finished")
     try await finish(Edit(bytes: bytes), id: id, at: head.writtenAtMicroseconds)
+    return true
   }
 
   private func finish(_ edit: Edit, id: UUID, at timestamp: Int64) async throws {
