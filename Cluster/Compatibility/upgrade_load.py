@@ -1,5 +1,6 @@
 """A subscriber and an editor who use the services while a cluster is upgraded, and check what they have stored."""
 
+import subprocess
 from typing import Any
 
 from account_client import PASSWORD, USER, ask
@@ -31,9 +32,11 @@ class ServiceLoad:
         self.device = self.subscribe(1, EMAIL)
         self.profile = self.ask(1, "GET", "/profiles")["profiles"][0]["profile_id"]
 
+    def connection(self, node: int) -> list[str]:
+        return ["--node", address(node), "--secret-file", str(self.cluster.directory / "token-secret")]
+
     def operate(self, node: int, *words: object) -> str:
-        connection = ["--node", address(node), "--secret-file", self.cluster.directory / "token-secret"]
-        return str(self.cluster.marquee(*words, *connection))
+        return str(self.cluster.marquee(*words, *self.connection(node)))
 
     def ask(self, node: int, method: str, path: str, body: object = None) -> Any:
         return call(node, method, path, body, self.device["access_token"])
@@ -70,7 +73,9 @@ class ServiceLoad:
         self.ask(writer, "DELETE", f"/streams/{stream}")
 
     def edit(self, node: int) -> None:
-        self.operate(node, "title", "edit", SERIES, "--title", f"Bars {self.steps}")
+        # As the changelog says, a node of the last release needs that release's command.
+        command = [f"/proc/{self.cluster.pid(node)}/exe", "title", "edit", SERIES, "--title", f"Bars {self.steps}"]
+        subprocess.run([*command, *self.connection(node)], check=True, timeout=120)
         url = f"http://{address(node)}:8080/api/v1/videos/{EPISODES[0]}/subtitles/de"
         cues = f"00:00:00,500 --> 00:00:01,500\nStep {self.steps}\n".encode()
         status, _, text = request("PUT", url, cues, token=self.editor)

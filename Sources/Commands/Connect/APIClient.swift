@@ -84,7 +84,10 @@ public struct APIClient {
 
   func advice(status: Int) -> String? {
     if status == 401, !scope.isEmpty { return identity.advice }
-    return status == 404 || status == 405 ? connection.portAdvice : nil
+    if status == 405 {
+      return connection.portAdvice ?? "during an upgrade, give --node a node of this command's release"
+    }
+    return status == 404 ? connection.portAdvice : nil
   }
 
   /// The same for a request that does no harm twice: it is sent again while its node is away or busy.
