@@ -19,7 +19,6 @@ final class ErasureOutbox {
       "(target TEXT, id UUID, kind TEXT, erased_at TIMESTAMP, PRIMARY KEY ((target), id))"),
   ]
   private static let pollInterval = Duration.seconds(60)
-  private static let minRetryDelay = Duration.seconds(1)
   /// All nodes poll, so they share their reads.
   static let maxPollAge = Duration.seconds(10)
   /// Only some nodes may see a folder. The others report it once it has waited for so long.
@@ -36,8 +35,6 @@ final class ErasureOutbox {
   private var nextPoll: Instant
   /// This node has changed the tables since its last poll.
   private var hasOwnWork = false
-  /// The wait after a failed delivery. It is short after own work, and doubles with each poll.
-  private var retryDelay = pollInterval
   private var failure: BackupFailure?
 
   init(session: AvailableSession, clock: any Clock, continuousTarget: TargetAddress?) {
@@ -105,9 +102,7 @@ final class ErasureOutbox {
     if isDue {
       nextPoll = clock.now + Self.pollInterval
       failure = nil
-      if hasOwnWork { retryDelay = Self.minRetryDelay }
-      let maxAge = retryDelay < Self.maxPollAge ? .zero : Self.maxPollAge
-      defer { retryDelay = min(retryDelay * 2, Self.pollInterval) }
+      let maxAge = hasOwnWork ? .zero : Self.maxPollAge
       hasOwnWork = false
       for target in try await recipients(maxAge: maxAge) { try await deliver(to: target, maxAge: maxAge, open: open) }
     }
@@ -147,7 +142,6 @@ final class ErasureOutbox {
       }
       if erasures.count == Self.pageRows { hasOwnWork = true }
     } catch {
-      nextPoll = clock.now + retryDelay
       guard clock.wallSeconds - oldest > Self.overdueSeconds else { return }
       failure = BackupFailure(
         "erasures cannot be added to \(name): \(operatorText(error)). If its backups are gone, run"
