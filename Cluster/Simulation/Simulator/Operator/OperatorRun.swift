@@ -314,6 +314,8 @@ public final class OperatorRun {
     try successor.run(.object(["action": "adopt"]))
     successor.execute(shop.change() + shop.writes())
     cluster.run(seconds: 4)
+    // With continuous backup, nothing is added before most nodes have cleared the new history.
+    if isContinuous { try successor.awaitBackup() }
     if let bystander, !cluster.bucket.hasErasure(of: bystander.userID) {
       throw OperatorFailure("an erasure still waits after the adoption")
     }
