@@ -88,6 +88,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
             binaries.MARQUEE = new
             cluster.wait_for_views(everybody, up=everybody)
             wait_until(lambda: request("GET", f"http://{address(node)}:10000/health")[0] == 200, 30, f"node {node} is healthy")
+            wait_until(lambda: request("GET", f"http://{address(node)}:8080/ready")[0] == 200, 30, f"node {node} is ready")
 
         operate("schema", "apply")
         cqlsh(1, "-e", VIEW)
