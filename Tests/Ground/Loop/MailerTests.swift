@@ -15,6 +15,10 @@ import World
     ("554 5.7.1 <ada@example.org>: Relay access denied", false), ("550 relay not permitted", false),
     ("550 Sender verify failed", false), ("550 5.1.8 Bad sender's domain", false), ("530 Log in first", false),
     ("504 5.5.2 <node1>: Helo command rejected: need fully-qualified hostname", false), ("552 5.2.2 Full", false),
+    ("550 Administrative prohibition", false), ("550 Requested action not taken: mailbox unavailable", false),
+    ("550", false), ("553 Not allowed", false), ("501 Syntax error", false), ("550 5.4.1 Access denied", false),
+    ("550 5.1.1 Sender address rejected: User unknown", false), ("550 5.7.1 Unknown user, log in", false),
+    ("550 No such user here", true), ("550 5.0.0 <ada@example.org>... User unknown", true),
   ])
   func onlyAnUnusableAddressIsPermanent(line: String, isPermanent: Bool) throws {
     let reply = try #require(SMTPReply(line: Array("\(line)\r\n".utf8)))
