@@ -58,3 +58,17 @@ enum Limits {
 
   static func text(_ bytes: Int) -> String { bytes >= 1 << 30 ? "\(bytes >> 30) GiB" : "\(bytes >> 20) MiB" }
 }
+
+extension RecordCell {
+  /// For messages; nil if the cell is empty.
+  public var shown: String? {
+    switch self {
+    case .value(.null), .value(.array([])), .value(.object([])): nil
+    case .value(.string(let text)): text.withoutPadding.isEmpty ? nil : text
+    case .value(let json): json.text
+    case .date(let milliseconds): CivilTime.timestampText(milliseconds: milliseconds)
+    case .duration(let milliseconds): "\(milliseconds) ms"
+    case .unreadable(let what): what
+    }
+  }
+}

@@ -6,20 +6,6 @@ import Data
 import Records
 import Text
 
-extension RecordCell {
-  /// For messages; nil if the cell is empty.
-  var shown: String? {
-    switch self {
-    case .value(.null), .value(.array([])), .value(.object([])): nil
-    case .value(.string(let text)): text.withoutPadding.isEmpty ? nil : text
-    case .value(let json): json.text
-    case .date(let milliseconds): CivilTime.timestampText(milliseconds: milliseconds)
-    case .duration(let milliseconds): "\(milliseconds) ms"
-    case .unreadable(let what): what
-    }
-  }
-}
-
 struct CellReader {
   /// What a cell should have held.
   struct Mismatch: Error {

@@ -43,6 +43,8 @@ final class Columns {
     var targets: [Target?] = []
     /// For each name, its index in `uses`.
     var uses: [Int?] = []
+    /// For each name; nil where the column is read, or ignored by name.
+    var kinds: [ColumnScreen.Kind?] = []
     var problem: String?
 
     func has(_ field: Field) -> Bool { targets.contains { $0?.field == field } }
@@ -50,6 +52,18 @@ final class Columns {
 
   private static let maxUses = 1000
   private static let maxPlans = 64
+  /// Finds the cells of ignored columns that may limit where, when or to whom a title is shown.
+  private static let screen = ColumnScreen(
+    stopStems: "embargo blackout restrict block withdraw takedown takendown hidden draft private unlisted unpublish"
+      + " inactive disabled delet removed archived banned exclu adult explicit nsfw mature premium gesperrt",
+    permitWords: "active enabled available visible published public live approved cleared licensed status state",
+    termStems: "territor geofenc license licenc licensing lizenz window expir availab verfügbar disponib visibility"
+      + " until validfrom validto enddate startdate golive publishat publishdate sunset sunrise certif classific"
+      + " maturity advisory parental agerating agelimit minage freigabe allowed",
+    termWords: "country countries region regions market markets geo land länder pays rights start starts end ends from"
+      + " publish plan plans tier tiers access age ages rating ratings rated audience kids fsk bbfc mpaa kijkwijzer",
+    exceptWords: "production origin filming year imdb tmdb average avg user critic score star stars vote votes count",
+    stopValues: "draft unpublished withdrawn embargoed takendown")
 
   private(set) var uses: [ColumnUse] = []
   private let mapping: ColumnMapping
@@ -86,11 +100,25 @@ final class Columns {
         }
       }
       plan.targets.append(target)
+      plan.kinds.append(target == nil ? kind(ofIgnored: name) : nil)
       plan.uses.append(note(name, field: target?.name))
     }
     if plans.count == Self.maxPlans { plans = [:] }
     plans[names] = plan
     return plan
+  }
+
+  /// Nil if the user has ignored it by name.
+  func kind(ofIgnored name: String) -> ColumnScreen.Kind? {
+    mapping.targets[ColumnMapping.key(name)] == nil ? Self.screen.kind(ofColumn: name) : nil
+  }
+
+  /// - Throws: if a cell that is not imported could restrict its title.
+  static func check(ignored cell: RecordCell, of name: String, _ kind: ColumnScreen.Kind?) throws(Refusal) {
+    guard let kind, screen.matters(cell, in: kind) else { return }
+    throw Refusal(
+      "Column \"\(name.shortened)\": Its value is not imported, but could restrict the title. Map the column to a"
+        + " field, or pass \(ColumnScreen.option(ignoring: name)).", example: cell.shown)
   }
 
   /// - Returns: the column's index in `uses`.

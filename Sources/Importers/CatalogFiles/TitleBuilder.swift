@@ -10,6 +10,10 @@ struct TitleBuilder {
   /// A larger object is passed on as it is, and refused by the title's checks.
   private static let maxMembers = 1000
   private static let neverCleared: Set<Field> = [.id, .title, .type, .state, .episodeOf, .listedAs, .adult]
+  /// What other catalogues write under "status" for a title that is simply out.
+  private static let productionStatuses: Set = [
+    "released", "ended", "continuing", "running", "returningseries", "canceled", "active", "available", "public",
+  ]
   private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
   private static let nestedNames: [Field: [String]] = [
     .episodes: ["season_number", "episode_number", "episode_id", "title", "synopsis", "duration_ms"],
@@ -32,13 +36,18 @@ struct TitleBuilder {
     if let problem = plan.problem { throw Refusal(problem) }
     var title = JSON.object([])
     for (index, cell) in record.cells.enumerated() {
-      guard let target = plan.targets[index] else { continue }
+      guard let target = plan.targets[index] else {
+        try Columns.check(ignored: cell, of: record.names[index], plan.kinds[index])
+        continue
+      }
       func described(_ message: String) -> String { "Column \"\(record.names[index].shortened)\": \(message)" }
       let reader = CellReader(target: target, cell: cell, conventions: conventions) { message in
         warnings.add(described(message), line: record.line, example: cell.shown)
       }
+      var episodes: [JSON] = []
       do {
         guard let value = try reader.value(), !Self.isMilderRating(value, target, in: title) else { continue }
+        if target.field == .episodes { episodes = value.array ?? [] }
         if target.field == .adult, value == .bool(false) { continue }
         title = Self.merging(
           target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
@@ -47,8 +56,12 @@ struct TitleBuilder {
           if case .unreadable = cell { throw Refusal(described(error.message)) }
           throw Refusal(described(error.message), example: cell.shown)
         }
+        if target.field == .state, !Self.productionStatuses.contains(Field.key(cell.shown ?? "")) {
+          try Columns.check(ignored: cell, of: record.names[index], .permit)
+        }
         reader.warn("\(error.message) The value is left out.")
       }
+      try checkIgnoredMembers(of: episodes)
     }
     title = derivingFromName(title, plan: plan, line: record.line)
     // The catalogue may have the title already, so only a row without an ID must have a name.
@@ -62,6 +75,16 @@ struct TitleBuilder {
       throw Refusal("\(field.member) is empty, but every title needs one.\(offer)")
     }
     return clearing(title, by: record, plan: plan)
+  }
+
+  /// An episode's own rating or state needs a row of its own, and must not be dropped from the series' list.
+  private func checkIgnoredMembers(of episodes: [JSON]) throws(Refusal) {
+    let known = Self.nestedNames[.episodes] ?? []
+    for member in episodes.lazy.flatMap({ $0.members ?? [] })
+    where !known.contains(member.key) && Self.nestedAliases[Field.key(member.key)] == nil {
+      let name = "\(Field.episodes.rawValue).\(member.key)"
+      try Columns.check(ignored: .value(member.value), of: name, columns.kind(ofIgnored: name))
+    }
   }
 
   /// Adds null for each field that the record clears, unless another column has given it a value.

@@ -51,12 +51,14 @@ public struct CustomerReader: Sendable {
     var bytes = 0
     var names: [String] = []
     var fields: [CustomerField] = []
+    var kinds: [ColumnScreen.Kind?] = []
     var shown: [CustomerFile.Column] = []
     file.format = try RecordFile(path, encoding: encoding, sheet: sheet).read(layout, warnings: warnings) { record in
       if let problem = record.problem { return problems.add(problem, line: record.line) }
       if record.names != names {
         names = record.names
         fields = try Self.fields(of: names, mapping)
+        kinds = names.map { mapping[$0] == nil ? CustomerColumns.screen.kind(ofColumn: $0) : nil }
         for (name, field) in zip(names.map(\.shortened), fields)
         where shown.count < Self.maxShownColumns && !shown.contains(where: { $0.name == name }) {
           shown.append(CustomerFile.Column(name: name, target: field.rawValue))
@@ -67,6 +69,10 @@ public struct CustomerReader: Sendable {
       do throws(CustomerRow.Refusal) {
         for (field, cell) in zip(fields, record.cells) where field != .ignore { try row.set(field, to: cell) }
       } catch { return problems.add(error.message, line: record.line) }
+      let unread = zip(kinds, record.cells).map { kind, cell in
+        kind.map { CustomerColumns.screen.matters(cell, in: $0) } ?? false
+      }
+      row.unreadColumn = unread.firstIndex(of: true).map { names[$0].shortened }
       replacements.apply(to: &row)
       rows.append(row)
       bytes += row.texts.values.reduce(0) { $0 + $1.utf8.count }
@@ -78,9 +84,6 @@ public struct CustomerReader: Sendable {
     let unknown = shown.map(\.name).filter { mapping[$0] == nil }
     if !unknown.isEmpty {
       warnings.add("Ignored columns: \(unknown.joined(separator: ", ")). To use one, pass --columns.")
-    }
-    for name in unknown where CustomerColumns.concernsCharges(name) {
-      warnings.add("The column \"\(name)\" may be about charges, and is not used. Check the renewals of a dry run.")
     }
     return rows
   }

@@ -25,6 +25,8 @@ struct CustomerRow {
 
   let line: Int
   var texts: [CustomerField: String] = [:]
+  /// An unknown column whose value could stop a charge.
+  var unreadColumn: String?
 
   mutating func set(_ field: CustomerField, to cell: RecordCell) throws(Refusal) {
     let text =
@@ -90,6 +92,8 @@ struct CustomerRow {
     if try flag(.isEnding) == true || renews == false || !Self.renewing.contains(status) { customer.isEnding = true }
     if texts[.endedAt] != nil { customer.isEnding = true }
     if Self.trial.contains(status) { customer.isTrial = true }
+    // Refusing a row that ends the subscription anyway would only keep an earlier import's renewal.
+    if customer.isEnding != true { customer.unreadColumn = unreadColumn }
     return customer
   }
 
@@ -127,6 +131,12 @@ struct CustomerRow {
 
   private func flag(_ field: CustomerField) throws(Refusal) -> Bool? {
     guard let text = texts[field] else { return nil }
+    // The date of a cancellation.
+    if field == .isEnding, TypedDate.Order.allCases.contains(where: { TypedDate(text, order: $0) != nil }),
+      text.contains(where: { ("1"..."9").contains($0) })
+    {
+      return true
+    }
     guard let flag = Self.flags[text.lowercased()] else { throw refusal(field, "Expected true or false.") }
     return flag
   }

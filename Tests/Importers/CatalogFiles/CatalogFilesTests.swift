@@ -216,6 +216,29 @@ struct Reading {
     #expect(throws: RecordFailure.self) { try ColumnMapping("a=colour") }
   }
 
+  @Test(arguments: [
+    ("Territories", "GB", true), ("Territories", "", false), ("licenceEnd", "2027-01-02", true),
+    ("Available until", "2027-01-02", true), ("Hidden", "yes", true), ("Hidden", "no", false), ("Min. age", "18", true),
+    ("Published", "false", true), ("Published", "true", false), ("Status", "Embargoed", true), ("Country", "DE", true),
+    ("Production country", "DE", false), ("IMDb Rating", "7.8", false), ("Language", "de", false),
+    ("endYear", "1999", false), ("Remarks", "withdrawn", true), ("Publisher", "North", false),
+  ])
+  func anIgnoredColumnThatCouldRestrictRefusesItsRow(column: String, cell: String, isRefused: Bool) throws {
+    let table = "id,title,\(column)\na,A,\(cell)\nb,B,"
+    let reading = try Reading(table)
+    #expect(reading.titles.count == (isRefused ? 1 : 2))
+    #expect(reading.refusals.map { $0.message.contains("\(column)=ignore") } == (isRefused ? [true] : []))
+    #expect(try Reading(table, columns: "\(column)=ignore").titles.count == 2)
+  }
+
+  @Test func anEpisodesRatingIsNotDropped() throws {
+    let line =
+      #"{"id":"s","title":"S","type":"series","episodes":["#
+      + #"{"season":1,"episode":2,"id":"e","title":"E","maturity_rating":"TV-MA"}]}"#
+    #expect(try Reading(line).titles.isEmpty)
+    #expect(try Reading(line, columns: "episodes.maturity_rating=ignore").titles.count == 1)
+  }
+
   @Test func episodesAreReadLikeColumns() throws {
     let reading = try Reading(
       #"{"id":"s","title":"S","type":"series","episodes":["#

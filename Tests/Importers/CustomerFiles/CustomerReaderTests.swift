@@ -51,4 +51,28 @@ import Testing
     #expect(throws: RecordFailure.self) { try read(table) }
     #expect(try read(table, columns: "Stripe ID=stripe_customer").customers.map(\.stripeCustomer) == ["cus_1"])
   }
+
+  @Test(arguments: [
+    ("Cancelled At", "2027-01-02", true), ("Cancelled At", "", false), ("isPaused", "true", true),
+    ("isPaused", "false", false), ("Active", "no", true), ("Active", "yes", false), ("Do not bill", "1", true),
+    ("Discount", "0.00", false), ("Discount", "50%", true), ("subscription_ends", "2027-05-01", true),
+    ("Gekündigt am", "02.01.2027", true), ("Notes", "Cancelled", true), ("Notes", "likes westerns", false),
+    ("Address State", "CA", false), ("Gender", "f", false), ("subscribed_to_emails", "false", false),
+  ])
+  func anUnknownColumnThatCouldStopAChargeIsNamed(column: String, cell: String, matters: Bool) throws {
+    let table = "email,plan,\(column)\na@example.org,basic,\(cell)"
+    #expect(try read(table).customers.map(\.unreadColumn) == [matters ? column : nil])
+    #expect(try read(table, columns: "\(column)=ignore").customers.map(\.unreadColumn) == [nil])
+  }
+
+  @Test func aDateOfCancellationCanBeMapped() throws {
+    let table = "email,plan,Cancelled At\na@example.org,basic,2027-01-02 08:00\nb@example.org,basic,"
+    let customers = try read(table, columns: "Cancelled At=is_ending").customers
+    #expect(customers.map(\.isEnding) == [true, nil] && customers.map(\.unreadColumn) == [nil, nil])
+  }
+
+  @Test func aRowThatEndsAnywayIsTaken() throws {
+    let file = try read("email,plan,status,Cancelled At", "a@example.org,basic,cancelled,2027-01-02")
+    #expect(file.customers.map(\.isEnding) == [true] && file.customers.map(\.unreadColumn) == [nil])
+  }
 }

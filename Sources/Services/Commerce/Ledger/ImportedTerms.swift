@@ -14,6 +14,7 @@ public struct ImportedTerms {
   /// The first day that is not paid for. Nil for a free plan.
   private(set) var renewalDay: Day?
   private(set) var card: Card?
+  public private(set) var isDecidedByStripe = false
   private(set) var otherSubscriptions: [String] = []
   /// The Stripe subscription that must not renew again.
   public private(set) var subscriptionToStop: String?
@@ -31,6 +32,7 @@ public struct ImportedTerms {
     let live = try Self.subscription(of: customer, named: row.subscriptionID)
     otherSubscriptions = customer?.subscriptions.map(\.id).filter { $0 != live?.id } ?? []
     card = live?.card ?? customer?.card
+    isDecidedByStripe = live != nil
     // A takeover makes an export say cancelled, but not refunded or ended.
     if live?.isTakenOver == true, live?.isEnding == true, row.isEnding, row.plan == nil { return }
     if let live { try takeState(of: live) }

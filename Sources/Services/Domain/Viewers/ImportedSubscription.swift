@@ -48,6 +48,8 @@ public struct PreparedImport {
   public var nextCharge: NextCharge?
   public var isEnding = false
   public var warnings: [String] = []
+  /// Whether a live Stripe subscription gives the terms, and not the file.
+  public var isDecidedByStripe = false
   /// Charges nothing, and can be repeated.
   public let apply: () async throws -> ImportedSubscription.Result
 

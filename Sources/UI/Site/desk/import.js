@@ -20,7 +20,7 @@ const ID_SOURCES = [["", "From the file"], ["true", "Made from names"]]
 
 /** The node's advice names the command's flags. @param {string} text */
 export function inOwnWords(text) {
-  const flags = /(pass )?--(columns|values|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
+  const flags = /(pass )?--(columns|values|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy|"))?/g
   const advice = text.replace("pass --make-ids", "set “IDs” to “Made from names”")
   return advice.replace(flags, (_, verb, flag, value) =>
     `${verb ? "set " : ""}“${capitalized(flag.replace("-", " "))}”${value ? " to " : ""}`)
@@ -38,11 +38,15 @@ export function importScreen() {
 function filePanels(file) {
   const preview = h(".stack")
   const optional = {required: false, placeholder: "Detected"}
+  /** @param {string} name */
+  const keyOf = name => name.replace(/[,=]/g, " ").trim()
+  const pairs = () => items(options.elements.columns.value)
+  /** @param {string} name */
+  const isNamed = name => pairs().some(pair => keyOf(pair.split("=")[0]).toLowerCase() === keyOf(name).toLowerCase())
   /** @param {string} name @param {string} target */
   function remap(name, target) {
-    const key = name.replace(/[,=]/g, " ").trim()
-    const others = items(options.elements.columns.value).filter(pair => pair.split("=")[0].trim() !== key)
-    options.elements.columns.value = [...others, `${key}=${target}`].join(",")
+    const others = pairs().filter(pair => pair.split("=")[0].trim() !== keyOf(name))
+    options.elements.columns.value = [...others, `${keyOf(name)}=${target}`].join(",")
     options.requestSubmit()
   }
   const options = form(h(".pair", field("Columns", "columns", {required: false, placeholder: "Nr=video_id,Name=title"}),
@@ -57,20 +61,24 @@ function filePanels(file) {
         fill(preview)
         throw new Refusal(error.status, inOwnWords(error.message))
       })
-    fill(preview, summary(report), findings(report), h(".columns", columns(report, remap), samples(report)))
+    fill(preview, summary(report), findings(report), h(".columns", columns(report, isNamed, remap), samples(report)))
   }, {describe})
   options.querySelector("button").classList.remove("primary")
   queueMicrotask(() => options.requestSubmit())
   return [h("section.panel", h("h2.clipped", {dir: "auto"}, file.name), options), preview]
 }
 
-/** @param {Json} report @param {(name: string, target: string) => void} remap */
-const columns = (report, remap) => section("Columns", table("How the columns are read", [
+/**
+ * An unknown column shows as not chosen, so that choosing to ignore it is a change.
+ * @param {Json} report @param {(name: string) => boolean} isNamed @param {(name: string, target: string) => void} remap
+ */
+const columns = (report, isNamed, remap) => section("Columns", table("How the columns are read", [
   column("Column", use => h("bdi.clipped", use.name)),
   column("Field", use => h("select", {
     "aria-label": `Field for ${use.name}`,
     onchange: (/** @type {{target: HTMLSelectElement}} */ {target}) => remap(use.name, target.value),
-  }, [...new Set(["ignore", ...report.fields, use.field ?? "ignore"])].map(name =>
+  }, !use.field && !isNamed(use.name) && h("option", {selected: true, disabled: true}, "not chosen"),
+  [...new Set(["ignore", ...report.fields, use.field ?? "ignore"])].map(name =>
     h("option", {selected: name === use.field}, name)))),
   column("First value", use => h("bdi.clipped", use.example)),
 ], report.columns, "The file has no columns."))

@@ -58,6 +58,7 @@ struct SubscriptionImporter {
         "The account's plan is free or has ended, but Stripe's still renews. Cancel it there, or pass --trust-file"
           + " if an earlier import was wrong.", pointer: "/stripe_customer")
     }
+    prepared.isDecidedByStripe = terms.isDecidedByStripe
     prepared.nextCharge = books.nextCharge
     prepared.isEnding = books.standing.terms != nil && books.standing.subscription?.isEnding == true
     prepared.warnings = terms.warnings + preview.warnings

@@ -73,6 +73,7 @@ public struct ImportedCustomer: APIObject, Hashable, Sendable {
   public var amount: String?
   public var currency: String?
   public var interval: PlanTerms.Interval?
+  public var unreadColumn: String?
 
   public var email: String { address.text }
 
@@ -93,6 +94,10 @@ public struct ImportedCustomer: APIObject, Hashable, Sendable {
     field("amount", &amount, "The price of one interval, such as 3.99.") { try $0.text(maxBytes: 20) }
     field("currency", &currency) { try $0.identifier(maxBytes: 3) }
     field("interval", &interval)
+    field(
+      "unread_column", &unreadColumn,
+      "A column whose value could stop a charge. The row is refused unless a live Stripe subscription decides."
+    ) { try $0.text(maxBytes: 256) }
   }
 
   public func validate(_ request: RequestValue) throws(Problem) {

@@ -4,6 +4,7 @@
 
 import AccountRecords
 import Base
+import Records
 import Sessions
 import Viewers
 import Web
@@ -89,6 +90,11 @@ struct CustomerImport {
     var prepared: PreparedImport?
     if customer.plan != nil || customer.stripeCustomer != nil || (customer.isEnding == true && !isNew) {
       prepared = try await seller?.prepare(subscription(of: customer, options), for: userID)
+    }
+    if let column = customer.unreadColumn, prepared?.isDecidedByStripe != true {
+      throw Problem.badRequest(
+        "The column \"\(column)\" is not understood, but its value could stop or change a charge. Map it to a field"
+          + " such as is_ending, or pass \(ColumnScreen.option(ignoring: column)).")
     }
     var result = prepared?.result
     let claims = seller.map { StripeCustomerClaims(addresses: addresses, keys: options.keys, seller: $0) }
