@@ -38,7 +38,8 @@ struct GrantedHousehold {
     let token = third["access_token"]?.string
     let child = JSON.object(["name": "Child", "maturity_level": "kids"])
     try site.require(.put, "/api/v1/profiles/\(childID)", child, token: token)
-    try site.require(.delete, "/api/v1/profiles/\(deletedID)", token: token)
+    let password = JSON.object(["password": Self.credentials["password"] ?? .null])
+    try site.require(.delete, "/api/v1/profiles/\(deletedID)", password, token: token)
   }
 
   func check(_ restored: OperatedCluster) throws {
