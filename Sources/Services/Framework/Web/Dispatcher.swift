@@ -274,7 +274,7 @@ public final class Dispatcher {
 
   private func readBody(of request: inout WebRequest, for route: Route) async throws {
     guard let members = route.members else { return }
-    try await request.readJSON(members: members, maxBytes: Int(route.maxBodyBytes))
+    try await request.readJSON(members: members, isOptional: route.isBodyOptional, maxBytes: Int(route.maxBodyBytes))
   }
 
   /// - Throws: 429 where the client asks too often: who bears a token, or who comes from a place.

@@ -118,15 +118,22 @@ public struct WebRequest {
     query = try RequestValue(.object(members)).object(of: fields.lazy.map { $0.name })
   }
 
-  mutating func readJSON(members: [String], maxBytes: Int) async throws(Problem) {
+  mutating func readJSON(members: [String], isOptional: Bool, maxBytes: Int) async throws(Problem) {
     let usual = "application/json"
     let type = head.value(of: "content-type") ?? usual
     let allowed = head.method == .patch ? [usual, "application/merge-patch+json"] : [usual]
-    guard type == usual || allowed.contains(String(type.lowercased().prefix { $0 != ";" && $0 != " " })) else {
+    let isJSON = type == usual || allowed.contains(String(type.lowercased().prefix { $0 != ";" && $0 != " " }))
+    var bytes: [UInt8] = []
+    if isJSON || isOptional {
+      do { bytes = try await body.collect(maxBytes: maxBytes) } catch { throw Problem(error) }
+    }
+    if isOptional, bytes.isEmpty {
+      self.json = RequestValue(.object([]))
+      return
+    }
+    guard isJSON else {
       throw Problem(415, "media-type", "Unsupported media type", "The body must be application/json.")
     }
-    let bytes: [UInt8]
-    do { bytes = try await body.collect(maxBytes: maxBytes) } catch { throw Problem(error) }
     let json: JSON
     do { json = try JSON(parsing: bytes) } catch { throw .badRequest("The body is not JSON: \(error).") }
     guard json.members != nil else { throw .badRequest("The body is not a JSON object.") }

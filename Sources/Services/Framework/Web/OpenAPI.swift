@@ -79,7 +79,8 @@ extension RouteTable {
     if route.isRepeatable { parameters.append(idempotencyKey) }
     if !parameters.isEmpty { members.append(JSON.Member("parameters", .array(parameters))) }
     if let content = content(route.body, isRequest: true) {
-      members.append(JSON.Member("requestBody", .object(["required": true, "content": content])))
+      members.append(
+        JSON.Member("requestBody", .object(["required": .bool(!route.isBodyOptional), "content": content])))
     }
     members.append(JSON.Member("responses", responses(route)))
     switch route.access {

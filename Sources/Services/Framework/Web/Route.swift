@@ -173,6 +173,9 @@ public final class Route {
     precondition(access != .profile || names.contains("profile_id"), "\(operation) names no profile")
   }
 
+  /// Many clients send a DELETE without a body, which then counts as an empty object.
+  var isBodyOptional: Bool { method == .delete }
+
   /// Whether it may come again with an Idempotency-Key: what its body asks is known before it is served.
   var isRepeatable: Bool {
     switch body {

@@ -64,7 +64,8 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .notAnAdult:
       Problem(
         403, "password", "The account password is required",
-        "It is missing or wrong. It is required to change a PIN or a locked profile, or to raise a maturity level.",
+        "It is missing or wrong. It is required to change a PIN or a locked profile, to raise a maturity level, and to"
+          + " delete a profile if the account has a kids or teen profile, or a PIN.",
         pointer: "/password")
     case .noSession:
       Problem(404, "no-session", "No such device is signed in", "List the signed-in devices with GET /api/v1/sessions.")

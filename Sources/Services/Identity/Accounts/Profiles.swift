@@ -39,6 +39,8 @@ extension ProfileDetails {
   /// How much it may watch: who has no level is an adult.
   var rank: Int { level.flatMap(Self.levels.firstIndex) ?? Self.levels.count - 1 }
 
+  var isForChild: Bool { rank < Self.levels.count - 1 }
+
   var stored: ProfileTable.Details {
     .init(name: name, avatarURL: avatar, maturityLevel: level, language: language)
   }
@@ -70,6 +72,17 @@ private struct ProfileRequest: APIObject {
     field(
       "password", &password,
       "The account password. Required to change a locked profile or to allow a higher maturity level.",
+      presence: .defaulted)
+  }
+}
+
+private struct ProfileRemoval: APIObject {
+  static var blank: Self { Self() }
+  var password = DeferredText()
+
+  mutating func list(_ field: inout APIFields) {
+    field(
+      "password", &password, "The account password. Required if the account has a kids or teen profile, or a PIN.",
       presence: .defaulted)
   }
 }
@@ -140,10 +153,15 @@ struct Profiles {
     try await available.acting(for: .user(userID)).write(ProfileTable.insert(id, userID: userID, profile.stored))
   }
 
-  private func remove(_ id: UUID, of userID: UUID) async throws {
+  private func remove(_ id: UUID, _ request: WebRequest) async throws {
+    let form = try ProfileRemoval(request: request.json)
+    let userID = try request.account.userID
     let known = try await all(of: userID)
     guard known.contains(where: { $0.id != id }) else { throw AccountFailure.lastProfile }
     guard !known.contains(where: { $0.id == id && $0.isLocked }) else { throw AccountFailure.locked }
+    if known.contains(where: { $0.isLocked || $0.details.isForChild }) {
+      try await passwords.checkAdult(form.password, request)
+    }
     try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
     let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
@@ -206,14 +224,14 @@ struct Profiles {
       },
       Route(
         .delete, "/api/v1/profiles/{profile_id:uuid}", access: .account, operation: "removeProfile",
-        summary: "Removes a profile.",
+        summary: "Removes a profile.", body: .request(ProfileRemoval.self),
         answers: [
-          (204, "The profile was removed."), (400, "profile_id is not a UUID."),
-          (403, "The profile has a PIN. Remove the PIN first."),
-          (409, "The last profile cannot be removed."), noQuorum,
+          (204, "The profile was removed."), (400, "The request is malformed."),
+          (403, "The account password is missing or wrong, or the profile's own PIN must be removed first."),
+          (409, "The last profile cannot be removed."), (429, "Too many wrong passwords. See Retry-After."), noQuorum,
         ]
       ) { request in
-        try await remove(try request.id("profile_id"), of: request.account.userID)
+        try await remove(try request.id("profile_id"), request)
         return WebResponse(204)
       },
     ]

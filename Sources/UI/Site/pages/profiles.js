@@ -89,13 +89,12 @@ function lock(profile) {
   })
 }
 
-/** Where there are children it takes the password, which is checked by taking away a PIN that the profile does not have. */
+/** Where there are children it takes the password. */
 function remove(profile, all) {
   const isGuarded = all.some(one => one.is_locked || ["kids", "teen"].includes(one.maturity_level))
   const fields = [h("p", t("Its list, ratings and history go with it, for good.")), isGuarded && passwordField(t("Account password"))]
   formDialog(t("Delete {0}?", profile.name), fields, t("Delete for good"), async values => {
-    if (isGuarded) await ask("PUT", `/profiles/${profile.profile_id}/pin`, values)
-    await ask("DELETE", `/profiles/${profile.profile_id}`)
+    await ask("DELETE", `/profiles/${profile.profile_id}`, isGuarded ? values : undefined)
     changed()
   }, {isDanger: true})
 }
