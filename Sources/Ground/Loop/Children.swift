@@ -33,6 +33,9 @@ public final class Children: Processes {
     guard !command.environment.keys.contains(where: { $0.isEmpty || $0.contains("=") }) else {
       throw .invalidCommand("an invalid environment variable name")
     }
+    guard (command.standardInput?.utf8.count ?? 0) <= ProcessCommand.maxStandardInputBytes else {
+      throw .invalidCommand("more than \(ProcessCommand.maxStandardInputBytes) bytes of standard input")
+    }
     guard let program = Self.program(name) else { throw .notExecutable(name) }
     running += 1
     let child = Child(loop: loop, maxLineBytes: command.maxLineBytes, line: line) { status in
@@ -106,7 +109,12 @@ public final class Children: Processes {
   }
 
   func start(_ program: String, _ command: ProcessCommand, environment: [String]) throws(ProcessFailure) {
-    let spawn = { [self] (rules: Int32) in self.spawn(program, command, environment: environment, rules: rules) }
+    let spawn = { [self] (rules: Int32) -> Int32 in
+      let input = command.standardInput.map(Self.pipe)
+      if let input, input < 0 { return input }
+      defer { if let input { close(input) } }
+      return self.spawn(program, command, environment: environment, input: input, rules: rules)
+    }
     let result = command.sandbox.map { Confinement.withRules(of: $0, spawn) } ?? spawn(-1)
     guard result == 0 else {
       for pipe in pipes { pipe.close() }
@@ -117,8 +125,23 @@ public final class Children: Processes {
     begin(command)
   }
 
+  /// - Returns: the descriptor from which the text can be read, or a negative errno.
+  private static func pipe(holding text: String) -> Int32 {
+    var ends: [Int32] = [-1, -1]
+    let result = unsafe uv_pipe(&ends, 0, 0)
+    guard result == 0 else { return result }
+    defer { close(ends[1]) }
+    guard unsafe write(ends[1], text, text.utf8.count) == text.utf8.count else {
+      close(ends[0])
+      return -EIO
+    }
+    return ends[0]
+  }
+
   /// - Returns: 0, or a negative errno.
-  private func spawn(_ program: String, _ command: ProcessCommand, environment: [String], rules: Int32) -> Int32 {
+  private func spawn(
+    _ program: String, _ command: ProcessCommand, environment: [String], input: Int32?, rules: Int32
+  ) -> Int32 {
     let process = unsafe Handle.make(uv_process_t.self, owner: self)
     var arguments = unsafe command.arguments.map { unsafe strdup($0) } + [nil]
     var variables = unsafe environment.map { unsafe strdup($0) } + [nil]
@@ -127,7 +150,8 @@ public final class Children: Processes {
       for index in unsafe variables.indices { unsafe free(variables[index]) }
     }
     var stdio = unsafe [uv_stdio_container_t](repeating: uv_stdio_container_t(), count: 3)
-    unsafe stdio[0].flags = UV_IGNORE
+    unsafe stdio[0].flags = input == nil ? UV_IGNORE : UV_INHERIT_FD
+    unsafe stdio[0].data.fd = input ?? -1
     for index in 0...1 {
       unsafe stdio[index + 1].flags = uv_stdio_flags(rawValue: UV_CREATE_PIPE.rawValue | UV_WRITABLE_PIPE.rawValue)
       unsafe stdio[index + 1].data.stream = pipes[index].stream

@@ -61,6 +61,11 @@ public struct ProcessCommand: Hashable, Sendable {
   public var nice: Int
   /// A longer line of output is cut into pieces of this size.
   public var maxLineBytes: Int
+  /// What the child reads from its standard input, a pipe. It is for secrets: every user of a host can read arguments.
+  public var standardInput: String?
+
+  /// What every pipe holds without a reader.
+  public static let maxStandardInputBytes = 4096
 
   public init(
     arguments: [String], environment: [String: String] = [:], inherited: [String] = ["PATH"],

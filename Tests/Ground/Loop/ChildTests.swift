@@ -45,6 +45,17 @@ import World
     }
   }
 
+  @Test func aConfinedChildReadsItsStandardInputByName() throws {
+    try withWorld { loop, world in
+      var command = ProcessCommand(arguments: ["cat", "/dev/stdin"])
+      command.sandbox = ProcessSandbox(reading: ["/usr", "/bin", "/lib"], writing: [])
+      command.standardInput = "a secret\n"
+      #expect(try #require(run(loop, world, command)).get().output == "a secret\n")
+      command.standardInput = String(repeating: "x", count: ProcessCommand.maxStandardInputBytes + 1)
+      #expect(run(loop, world, command) == .failure(.invalidCommand("more than 4096 bytes of standard input")))
+    }
+  }
+
   @Test func argumentsAreNotInterpreted() throws {
     try withWorld { loop, world in
       let strange = "$(echo x); `id` 'q' \"d\" * \\"

@@ -57,15 +57,13 @@ public struct Encryption: Sendable {
     // Each key frame begins a segment; of sound every frame is one.
     let seconds = if case .video = track.header.kind { "0.001" } else { "2" }
     let arguments = [
-      tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_encryption", "--keys",
-      "key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key.bytes))", "--iv", Hex.encode(vector),
+      tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_encryption", "--iv",
+      Hex.encode(vector),
       "--protection_scheme", scheme.rawValue, "--clear_lead", "0", "--segment_duration", seconds,
       "--nogenerate_sidx_in_media_segments", "--use_fake_clock_for_muxer", "--single_threaded", "--quiet", "--temp_dir",
       ".",
     ]
-    return tools.command(
-      arguments + (boxes.isEmpty ? [] : ["--pssh", Hex.encode(boxes)]), clip: directory, directory: directory,
-      cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
+    return packagerRun(arguments + (boxes.isEmpty ? [] : ["--pssh", Hex.encode(boxes)]), tools, directory, track)
   }
 
   /// The run that decrypts a video track within a directory, and keeps its segments.
@@ -73,13 +71,23 @@ public struct Encryption: Sendable {
     _ tools: MediaTools, directory: String, _ track: PackedTrack, from input: String, to output: String
   ) -> ProcessCommand {
     let arguments = [
-      tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_decryption", "--keys",
-      "key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key.bytes))", "--segment_duration", "0.001",
+      tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_decryption", "--segment_duration",
+      "0.001",
       "--nogenerate_sidx_in_media_segments", "--use_fake_clock_for_muxer", "--single_threaded", "--quiet", "--temp_dir",
       ".",
     ]
-    return tools.command(
-      arguments, clip: directory, directory: directory, cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
+    return packagerRun(arguments, tools, directory, track)
+  }
+
+  /// The key goes through standard input, because every user of a host can read a process's arguments.
+  private func packagerRun(_ arguments: [String], _ tools: MediaTools, _ directory: String, _ track: PackedTrack)
+    -> ProcessCommand
+  {
+    var command = tools.command(
+      arguments + ["--flagfile=/dev/stdin"], clip: directory, directory: directory,
+      cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
+    command.standardInput = "--keys=key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key.bytes))\n"
+    return command
   }
 
   public var signals: KeySignals { KeySignals(dashDescriptors: dashDescriptors, hlsTags: hlsTags) }

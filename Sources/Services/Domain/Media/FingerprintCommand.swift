@@ -1,6 +1,5 @@
 // The run of ffmpeg that reduces a published audio track to what the detection of intros compares.
 
-import Base
 import World
 
 public enum FingerprintCommand {
@@ -21,13 +20,13 @@ public enum FingerprintCommand {
       "[0:a]aformat=sample_fmts=flt:sample_rates=11025:channel_layouts=mono,asplit[hashes][band];"
       + "[band]asetnsamples=8192:p=0,highpass=300,asplit,amultiply,lowpass=4:p=1,lowpass=4:p=1,"
       + "aresample=\(powersPerSecond):filter_size=2[powers]"
-    var arguments = tools.quietFFmpeg
-    if let key { arguments += ["-decryption_key", Hex.encode(key)] }
-    arguments += tools.input(track, formats: "mov,mp4") + ["-filter_complex", graph]
+    let input = TrackInput(tools, path: track, key: key)
+    var arguments = tools.quietFFmpeg + input.arguments + ["-filter_complex", graph]
     arguments += ["-map", "[hashes]", "-f", "chromaprint", "-fp_format", "raw", hashesFile]
     arguments += ["-map", "[powers]", "-f", "f32le", powersFile]
     var command = tools.command(arguments, clip: track, directory: directory, cpuSeconds: maxCPUSeconds)
     command.limits.fileSizeBytes = maxFileBytes
+    command.standardInput = input.script
     return command
   }
 }

@@ -49,24 +49,24 @@ public struct ConversionCommands: Sendable {
   /// Decodes `segmentFile` into `framesFile`. AV1's synthetic grain is left out, because H.264 would have to code it.
   public func decode(frames: Int, _ encryption: Encryption?) -> ProcessCommand {
     let size = plan.rungs[0].size
-    var arguments = segmentInput(encryption)
-    arguments += ["-vf", "scale=\(size.width):\(size.height):flags=lanczos+accurate_rnd,format=yuv420p"]
-    arguments += ["-fps_mode", "passthrough", "-threads", "1", "-f", "rawvideo", Self.framesFile]
-    return tools.command(
-      arguments, clip: directory, directory: directory, cpuSeconds: 60 + frames * Int(frameBytes) / 1_000_000)
+    var output = ["-vf", "scale=\(size.width):\(size.height):flags=lanczos+accurate_rnd,format=yuv420p"]
+    output += ["-fps_mode", "passthrough", "-threads", "1", "-f", "rawvideo", Self.framesFile]
+    return decodeSegment(to: output, encryption, cpuSeconds: 60 + frames * Int(frameBytes) / 1_000_000)
   }
 
   /// Decodes `segmentFile`, which may be audio, only for its errors.
   public func trialDecode(_ encryption: Encryption?) -> ProcessCommand {
-    tools.command(
-      segmentInput(encryption) + ["-f", "null", "-"], clip: directory, directory: directory, cpuSeconds: 600)
+    decodeSegment(to: ["-f", "null", "-"], encryption, cpuSeconds: 600)
   }
 
-  private func segmentInput(_ encryption: Encryption?) -> [String] {
+  private func decodeSegment(to output: [String], _ encryption: Encryption?, cpuSeconds: Int) -> ProcessCommand {
+    let input = TrackInput(tools, path: "\(directory)/\(Self.segmentFile)", key: encryption?.key.bytes)
     // By default, the HEVC decoder skips an invalid slice without an error.
-    var arguments = tools.quietFFmpeg + ["-err_detect", "explode", "-export_side_data", "film_grain"]
-    if let encryption { arguments += ["-decryption_key", Hex.encode(encryption.key.bytes)] }
-    return arguments + tools.input("\(directory)/\(Self.segmentFile)", formats: "mov,mp4")
+    let arguments = tools.quietFFmpeg + ["-err_detect", "explode", "-export_side_data", "film_grain"]
+    var command = tools.command(
+      arguments + input.arguments + output, clip: directory, directory: directory, cpuSeconds: cpuSeconds)
+    command.standardInput = input.script
+    return command
   }
 
   /// Encodes `framesFile` into `ShotCommands.encodeFile`.
