@@ -139,6 +139,27 @@ def are_bad_urls_refused(cdn, url, other_track):
     assert status(f"{URL}{folder}..{urlsplit(other_track).path.removeprefix('/cdn')}?{query}") == 403
 
 
+def test_a_purged_cache_does_not_get_a_blocked_title_again(directory):
+    with cluster_with_cdn(directory, 1) as (cluster, cdn), cdn.running():
+        publish(cluster, [BUNNY], [("bunny", film(directory, "128x72", 2), {})])
+        wait_for_gauge(cluster, "in_use", 1)
+        (viewer,) = viewers.make(cluster, ["GB"])
+        segments = [track[1] for track in hls_tracks(fleet.manifest(viewer, "bunny")["manifests"]["hls"]).urls]
+
+        def origin_answers(expected, *words):
+            cluster.marquee(*words, "--node", address(1), "--secret-file", cluster.directory / "token-secret")
+            urls = [f"http://{address(1)}:8080{urlsplit(url).path}" for url in segments]
+            secret = {"Marquee-Origin-Secret": cdn.origin_secret}
+            wait_until(lambda: {status(url, **secret) for url in urls} == {expected}, 20, f"{expected} after {words}")
+
+        origin_answers(403, "licence", "take-down", "bunny", "--why", "a court order")
+        assert {status(url) for url in segments} == {403}
+        origin_answers(200, "licence", "restore", "bunny")
+        origin_answers(403, "title", "delete", "bunny")
+        origin_answers(200, "title", "undelete", "bunny")
+        assert {status(url) for url in segments} == {200}
+
+
 def test_doctor_names_each_mistake_in_the_caches_setup(directory):
     with cluster_with_cdn(directory, 1) as (cluster, cdn):
         mistakes = [

@@ -66,6 +66,7 @@ struct Module {
       Module(DeliveryService.self) { $0.delivery },
       Module(CDNService.self) { try $0.makeCDN() },
       Module(FleetService.self) { $0.fleet },
+      Module(BlockedTracks.self) { $0.blockedTracks },
       Module(HomeService.self) { $0.home },
       Module(StorefrontService.self) { $0.storefront },
       Module(ListService.self) {
@@ -324,12 +325,18 @@ final class Assembly {
       try await takeDowns.check(found.videoID)
       return found
     }
-    return DeliveryService(
+    let delivery = DeliveryService(
       world: world, store: files, addresses: addresses, uploads: encodingOptions.paths.uploads,
       pieces: encodingOptions.paths.pieces, secrets: host.secrets,
       maxFileBytes: UInt64(clamping: encodingOptions.maxUploadBytes), maxUploadsBytes: encodingOptions.maxUploadsBytes,
       licences: licences, edges: fleet, streams: streamChecks)
+    delivery.isBlocked = blockedTracks.contains
+    return delivery
   }()
+
+  fileprivate lazy var blockedTracks = BlockedTracks(
+    session: session.acting(for: .service("fleet")), store: files, shelf: shelf, world: world
+  ) { [cdnOrigin, fleet] in cdnOrigin != nil || fleet.hasEdges }
 
   fileprivate func makeCDN() throws -> CDNService {
     try CDNService(host.settings, delivery: delivery, machine: outside.machine, world: world, logger: host.log) {

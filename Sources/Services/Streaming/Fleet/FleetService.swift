@@ -219,6 +219,8 @@ extension FleetService: EdgeDirectory {
     health.condition(of: Rendezvous.key(edge.id))?.checksStreams == true
   }
 
+  public var hasEdges: Bool { !registry.edges.isEmpty }
+
   public func hasEdge(named name: String) -> Bool { registry.edges[name] != nil }
 
   public func origins(for client: String) -> [String] { pathways(steering.candidates(for: client)).map(\.origin) }

@@ -64,6 +64,14 @@ private struct Bed {
     site.loop.disk.put("uploads/x", "secret")
   }
 
+  @Test func anEdgeIsRefusedABlockedTrack() throws {
+    let track = try #require(PublishedFile(name: bed.publish("mp4", "0123456789")))
+    let path = Bed.addresses.fillPath(track, nowSeconds: site.loop.clock.wallSeconds).text
+    #expect(try site.get(path).status == 200)
+    bed.service.isBlocked = { $0 == track }
+    #expect(try site.get(path).problem == "taken-down")
+  }
+
   @Test func whole() throws {
     let answer = try get(mpd)
     #expect(answer.status == 200)

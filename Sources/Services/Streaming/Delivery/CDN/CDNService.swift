@@ -28,7 +28,7 @@ public final class CDNService: Service {
 
   /// Nil without a CDN. The routes exist anyway, because other nodes may have one already.
   private let provider: Provider?
-  private let parts: TrackParts
+  private let delivery: DeliveryService
   private let world: World
   private let logger: Logger
   private let featureLevel: () -> FeatureLevel
@@ -40,7 +40,7 @@ public final class CDNService: Service {
     _ settings: Settings, delivery: DeliveryService, machine: Machine, world: World, logger: Logger,
     featureLevel: @escaping () -> FeatureLevel
   ) throws {
-    parts = delivery.parts
+    self.delivery = delivery
     self.world = world
     self.logger = logger
     self.featureLevel = featureLevel
@@ -52,7 +52,7 @@ public final class CDNService: Service {
     let signer = try cdn.signer(on: machine)
     provider = Provider(
       name: cdn.provider, origin: origin, secretDigests: try cdn.originSecrets(on: machine).map(SHA256.digest),
-      manifests: CDNManifests(signer: signer, extraSeconds: cdn.extraSeconds, parts: parts, world: world),
+      manifests: CDNManifests(signer: signer, extraSeconds: cdn.extraSeconds, parts: delivery.parts, world: world),
       probe: CDNProbe(signer: signer, site: site, fetch: machine.makeFetch(Self.fetchThreads), world: world))
     delivery.cdnManifests = { [weak self] in self?.isUsable == true ? self?.provider?.manifests : nil }
   }
@@ -67,7 +67,8 @@ public final class CDNService: Service {
       summary: "Returns a segment to a CDN, which must send the header \(Self.secretHeader). It may be cached forever.",
       answers: [
         (200, "The segment."), (206, "The requested ranges."), (304, "Not modified."),
-        (403, "The header is missing or wrong, or the CDN does not check its viewers."), (404, "No such segment."),
+        (403, "The header is wrong, the CDN does not check its viewers, or the title is taken down or deleted."),
+        (404, "No such segment."),
         (412, "If-Match does not match the segment."), (416, "The range is outside the segment."),
         (503, "No intact copy of the track is reachable."),
       ], result: .binary
@@ -91,7 +92,8 @@ public final class CDNService: Service {
       throw Problem(
         403, "cdn-open", "The CDN does not check its viewers", "marquee doctor names the setting to change.")
     }
-    let response = try await parts.serve(part, of: track, request.head, caching: .shared)
+    try delivery.checkCacheMayFetch(track)
+    let response = try await delivery.parts.serve(part, of: track, request.head, caching: .shared)
     if request.head.method == .get { sentBytes += response.parts.reduce(0) { $0 + Int($1.byteCount) } }
     return response
   }
