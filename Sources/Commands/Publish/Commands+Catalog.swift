@@ -14,6 +14,8 @@ extension Command {
     [
       .remote(["title", "show"], "Prints a title's catalogue entry as JSON.", positions: ["VIDEO_ID"]) { arguments in
         let entry = try title(.get, arguments)
+        // Standard output stays in the format that an import reads.
+        noteTakeDown(arguments)
         return CommandResult(entry, entry.text)
       },
       .remote(
@@ -106,9 +108,19 @@ extension Command {
   }
 
   private static func changed(_ arguments: Arguments, outcome: String) -> CommandResult {
-    CommandResult(
+    noteTakeDown(arguments)
+    return CommandResult(
       .object(["video_id": .string(arguments.words[0]), "outcome": .string(outcome)]),
       "\(arguments.words[0]): \(outcome); visible on every node within two seconds")
+  }
+
+  /// A take-down is no part of a title's entry, whose state may still be live. If this fails, the command does not.
+  private static func noteTakeDown(_ arguments: Arguments) {
+    guard let checklist = try? title(.get, arguments, at: "/checklist?plan=basic"), checklist["is_taken_down"] == true
+    else { return }
+    let id = arguments.words[0]
+    let subject = checklist["video_id"]?.string == id ? id : "\(id) or its series"
+    Console.error("note: \(subject) is taken down, and plays nowhere until marquee licence restore\n")
   }
 
   private static func exportTitles(_ arguments: Arguments) throws -> CommandResult {

@@ -178,6 +178,9 @@ static const unsigned char desk_subscription_js[] = {
 static const unsigned char desk_support_js[] = {
 #embed "../../../UI/Site/desk/support.js"
 };
+static const unsigned char desk_take_down_js[] = {
+#embed "../../../UI/Site/desk/take-down.js"
+};
 static const unsigned char desk_title_picker_js[] = {
 #embed "../../../UI/Site/desk/title-picker.js"
 };
@@ -563,6 +566,7 @@ static const csite_file files[] = {
   {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
   {"desk/subscription.js", desk_subscription_js, sizeof desk_subscription_js},
   {"desk/support.js", desk_support_js, sizeof desk_support_js},
+  {"desk/take-down.js", desk_take_down_js, sizeof desk_take_down_js},
   {"desk/title-picker.js", desk_title_picker_js, sizeof desk_title_picker_js},
   {"desk/title.js", desk_title_js, sizeof desk_title_js},
   {"desk/titles.js", desk_titles_js, sizeof desk_titles_js},

@@ -25,11 +25,13 @@ struct Checklist: APIObject {
   static let blank = Self()
   var videoID = ""
   var isShown = false
+  var isTakenDown = false
   var checks: [Check] = []
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID, "For an episode, its series'.")
     field("is_shown", &isShown, "Whether an adult profile can find and play the title.")
+    field("is_taken_down", &isTakenDown, "Itself, or with its series.")
     field("checks", &checks)
   }
 }
@@ -143,6 +145,8 @@ extension CatalogService {
       publication, .encode(of: subject, encodedCount: encodedCount), licence,
       .maturity(of: title, episode: episode, country: country),
     ]
-    return Checklist(videoID: title.id, isShown: checks.allSatisfy(\.isMet), checks: checks)
+    return Checklist(
+      videoID: title.id, isShown: checks.allSatisfy(\.isMet), isTakenDown: rights.contains { $0.takeDown != nil },
+      checks: checks)
   }
 }

@@ -40,7 +40,7 @@ public struct EpisodeRelease: APIListItem {
     field("is_announced", &isAnnounced, "Whether viewers see its name and date before then.", presence: .defaulted)
     field("status", &status, presence: .responseOnly)
     field("has_video", &hasVideo, presence: .responseOnly)
-    field("is_taken_down", &isTakenDown, presence: .responseOnly)
+    field("is_taken_down", &isTakenDown, "Itself, or with its series.", presence: .responseOnly)
     field("maturity_rating", &rating, "Its own, which applies besides the series'.", presence: .responseOnly)
     field("licensor", &licensor, "Its own, in place of the series'.", presence: .responseOnly)
   }

@@ -56,7 +56,8 @@ struct EpisodeRoutes {
       return EpisodeRelease(
         episode: episode, state: own.state, liveFromMilliseconds: own.liveFromMilliseconds,
         isAnnounced: own.isAnnounced, status: TitleStatus(own, nowMilliseconds: clock.wallMilliseconds),
-        hasVideo: slot?.isEncoded == true, isTakenDown: slot?.rights?.takeDown != nil, rating: own.rating,
+        hasVideo: slot?.isEncoded == true, isTakenDown: store.shelf.isTakenDownItselfOrWithSeries(episode.id),
+        rating: own.rating,
         licensor: own.licensor)
     }
   }

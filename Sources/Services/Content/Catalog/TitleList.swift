@@ -15,6 +15,7 @@ struct TitleListPage: APIObject, Sendable {
     var type = "movie"
     var year: Int64?
     var status = TitleStatus.live
+    var isTakenDown = false
     var isAvailable = false
     var endingWindows: [RightsWindow]?
 
@@ -24,6 +25,7 @@ struct TitleListPage: APIObject, Sendable {
       field("type", &type, kind: .oneOf(Title.types))
       field("release_year", &year)
       field("status", &status)
+      field("is_taken_down", &isTakenDown, "Itself, or with its series. It then plays nowhere, whatever its status.")
       field("is_available", &isAvailable, "Whether it has a published encode.")
       field("ending_windows", &endingWindows, "With ending_within_days: those that no other window continues.")
     }
@@ -100,7 +102,8 @@ struct TitleListQuery: Sendable {
       let title = slot.card?.title
       return TitleListPage.Entry(
         videoID: slot.id, title: title?.title ?? "", type: title?.isSeries == true ? "series" : "movie",
-        year: title?.year, status: status(of: slot), isAvailable: shelf.hasVideo(number),
+        year: title?.year, status: status(of: slot), isTakenDown: shelf.isTakenDownItselfOrWithSeries(slot.id),
+        isAvailable: shelf.hasVideo(number),
         endingWindows: endingWindows(of: slot))
     }
     return TitleListPage(total: numbers.count, titles: entries)

@@ -93,6 +93,10 @@ public final class Shelf {
 
   func isTakenDown(_ id: String) -> Bool { hasTerms && numbers[id].flatMap { slots[$0].rights?.takeDown } != nil }
 
+  public func isTakenDownItselfOrWithSeries(_ id: String) -> Bool {
+    isTakenDown(id) || series(of: id).map(isTakenDown) == true
+  }
+
   /// The numbers of the titles that somebody acts in or has directed.
   public func titles(with person: String) -> [Int] { roles[person.lowercased()] ?? [] }
 

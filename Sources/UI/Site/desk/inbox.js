@@ -9,7 +9,7 @@ import {update} from "./draft.js"
 import {windowScope} from "./licences.js"
 import {
   badge, button, capitalized, counted, fromLocalTime, jobLink, livePanel, moment, page, path, prompt, query, TIME_ZONE,
-  titleLink,
+  titleBadge, titleLink,
 } from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -182,6 +182,7 @@ function endingLicences(signal) {
     table("Licences that end soon", [
       selection.column(titles),
       column("Title", title => titleLink(title.video_id, title.title)),
+      column("State", titleBadge),
       column("Ends", title => moment(Math.min(...title.ending_windows.map((/** @type {Json} */ w) => w.ends_at_ms)))),
       textColumn("For", title => title.ending_windows.map(windowScope).join("; ")),
     ], titles, `No licence ends within ${ENDING_DAYS} days.`),

@@ -6,6 +6,7 @@ import {ask, may} from "../staff/api.js"
 import {hint, numberColumn, table, textColumn} from "../staff/parts.js"
 import {button, capitalized, checkbox, fromLocalTime, items, livePanel, moment, path, postOnce, prompt, TIME_ZONE}
   from "./parts.js"
+import {askToTakeDown} from "./take-down.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -46,8 +47,8 @@ function addWindow(route, onChange) {
   })
 }
 
-/** @param {string} id @param {() => void} onRightsChange @param {AbortSignal} signal */
-export function licences(id, onRightsChange, signal) {
+/** @param {string} id @param {() => void} onRightsChange @param {AbortSignal} signal @param {() => Json} saved */
+export function licences(id, onRightsChange, signal, saved) {
   const route = path`/api/v1/licences/${id}`
   /** @type {Json[]} */
   let windows = []
@@ -62,8 +63,7 @@ export function licences(id, onRightsChange, signal) {
     prompt("Remove this window", h("p", `${windowScope(window)}. ${period(window)}.${effect}`), "Remove the window",
       () => ask("DELETE", `${route}/windows/${window.window_id}`).then(onChange), {isDanger: true})
   }
-  const takeDown = () => prompt("Take the title down", [h("p", "Its streams end within minutes."), field("Why", "why")],
-    "Take it down", values => ask("PUT", `${route}/take-down`, values).then(onChange), {isDanger: true})
+  const takeDown = () => askToTakeDown(id, saved(), onChange)
   /** @param {Json} rights */
   function draw(rights) {
     windows = rights.windows

@@ -27,11 +27,11 @@ export class Video {
   #readFor = ""
   #failure = ""
 
-  /** @param {string} titleID @param {string} episodeID The one to show first, or empty. @param {AbortSignal} signal */
-  constructor(titleID, episodeID, signal) {
+  /** @param {string} titleID @param {AbortSignal} signal */
+  constructor(titleID, signal) {
     this.titleID = titleID
     this.signal = signal
-    this.id = episodeID || titleID
+    this.id = titleID
     this.preview = new Preview(signal)
     this.element = section("Video", this.#chooser, this.preview.element, this.#facts)
     this.tracks = new Tracks(() => this.id, () => this.#jobs.refresh(), signal)

@@ -4,7 +4,7 @@ import {h} from "../frame/dom.js"
 import {field, select} from "../frame/forms.js"
 import {ask, Refusal} from "../staff/api.js"
 import {column, hint, table} from "../staff/parts.js"
-import {badge, button, livePanel, moment, path, prompt} from "./parts.js"
+import {button, livePanel, moment, path, prompt, titleBadge} from "./parts.js"
 import {label, release, releaseFields} from "./release.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -20,7 +20,7 @@ export function schedule(id, signal) {
   const panel = livePanel("Episodes and releases", route, 5, ({episodes}) => [
     table("Releases", [
       column("Episode", label), column("Name", name),
-      column("State", one => badge(one.is_taken_down ? "taken down" : one.status)),
+      column("State", titleBadge),
       column("From", one => one.live_from_ms && moment(one.live_from_ms) + (one.is_announced ? ", announced" : "")),
       column("Video", video), column("Own rating", one => one.maturity_rating),
     ], episodes, "It has no episodes yet."),

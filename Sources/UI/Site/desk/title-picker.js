@@ -15,7 +15,8 @@ const label = ({title, video_id, hidden_because}) => h("span.text", h("bdi.name"
   h("span.facts", video_id, hidden_because && ` · hidden: ${hidden_because}`))
 
 /** @param {Json} entry Of the catalogue. */
-function obstacle({status, is_available}) {
+function obstacle({status, is_available, is_taken_down}) {
+  if (is_taken_down) return "taken down"
   if (status !== "live") return "not published"
   return is_available ? undefined : "no video"
 }

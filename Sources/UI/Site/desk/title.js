@@ -13,8 +13,8 @@ import {licences} from "./licences.js"
 import {markerReview} from "./markers.js"
 import {artwork, Video} from "./media.js"
 import {
-  badge, button, checkbox, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
-  TIME_ZONE, titleLink,
+  button, checkbox, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
+  TIME_ZONE, titleBadge, titleLink,
 } from "./parts.js"
 import {schedule} from "./schedule.js"
 
@@ -39,7 +39,7 @@ export function titleScreen(signal) {
     if (deleted) return deleted
     const owner = (await ask("GET", path`/api/v1/catalog/${id}/checklist?plan=basic`).catch(unlessMissing))?.video_id
     if (owner && owner !== id && owner !== parameter("series") && !signal.aborted) {
-      return go(path`/desk/title?id=${owner}&episode=${id}`, {isRedirect: true})
+      return go(path`/desk/title?id=${id}&series=${owner}`, {isRedirect: true})
     }
     const draft = new Draft(id)
     await draft.load()
@@ -54,6 +54,8 @@ class Editor {
   #seriesID = parameter("series")
   #schedule = h(".stack")
   #announce = checkbox("Show its name and date before then", "is_announced")
+  #badge = h("span")
+  #isTakenDown = false
   #form = h(".stack")
   #lists = h(".stack")
   #episodes = h(".stack")
@@ -88,8 +90,8 @@ class Editor {
   #draw() {
     const {saved, id, version} = this.draft
     fill(this.heading, saved.title ?? id)
-    const isScheduled = saved.state === "live" && saved.live_from_ms > Date.now()
-    fill(this.state, version ? badge(isScheduled ? "scheduled" : saved.state) : badge("not saved"),
+    this.#drawBadge()
+    fill(this.state, this.#badge,
       h("code.clipped", id), this.#seriesID && titleLink(this.#seriesID, "Its series"),
       version && deleteButton(id, saved.type === "series"))
     fill(this.#form, details(this.draft, !!this.#seriesID, () => this.#drawLists()), this.#lists, this.#belowForm)
@@ -107,6 +109,12 @@ class Editor {
     for (const refresh of this.#refreshes) refresh()
   }
 
+  #drawBadge() {
+    const {saved, version} = this.draft
+    const state = saved.state === "live" && saved.live_from_ms > Date.now() ? "scheduled" : saved.state
+    fill(this.#badge, titleBadge({status: version ? state : "not saved", is_taken_down: this.#isTakenDown}))
+  }
+
   #drawLists() {
     const {draft} = this
     fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
@@ -117,12 +125,17 @@ class Editor {
 
   #drawSide() {
     const {draft: {id}, signal} = this
-    const checks = checklist(id, this.#publication, signal)
+    const checks = checklist(id, this.#publication, signal, isTakenDown => {
+      if (isTakenDown === this.#isTakenDown) return
+      this.#isTakenDown = isTakenDown
+      this.#drawBadge()
+    })
     const history = this.#versions()
-    const video = this.#video = new Video(id, parameter("episode"), signal)
+    const video = this.#video = new Video(id, signal)
     const review = markerReview(id, video, signal)
     this.#refreshes = [checks.refresh, history.refresh, review.refresh]
-    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal))
+    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal, () => this.draft.saved),
+      artwork(id, video, signal))
     fill(this.#belowForm, review.element, video.tracks.element, history.element)
   }
 
@@ -243,8 +256,11 @@ class Editor {
   }
 }
 
-/** @param {string} id @param {HTMLElement} publication @param {AbortSignal} signal */
-function checklist(id, publication, signal) {
+/**
+ * @param {string} id @param {HTMLElement} publication @param {AbortSignal} signal
+ * @param {(isTakenDown: boolean) => void} onRead
+ */
+function checklist(id, publication, signal, onRead) {
   const viewer = {country: navigator.language.match(/-([A-Z]{2})\b/)?.[1] ?? "US", plan: "basic"}
   /** @param {Json} changed */
   function choose(changed) {
@@ -265,7 +281,10 @@ function checklist(id, publication, signal) {
       h("span", check.text, check.at_ms && ` This changes on ${moment(check.at_ms)}.`)))),
   ]
   const route = () => `${path`/api/v1/catalog/${id}/checklist`}?${query(viewer)}`
-  const panel = livePanel("Is it shown?", route, 3, draw, signal, {controls})
+  const panel = livePanel("Is it shown?", route, 3, list => {
+    onRead(Boolean(list.is_taken_down))
+    return draw(list)
+  }, signal, {controls})
   panel.element.classList.add("checklist")
   panel.element.append(publication)
   return panel

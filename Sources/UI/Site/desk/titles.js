@@ -4,7 +4,8 @@ import {h} from "../frame/dom.js"
 import {field, select} from "../frame/forms.js"
 import {go} from "../staff/frame.js"
 import {column, hint, table} from "../staff/parts.js"
-import {badge, button, counted, ID_RULE, livePanel, page, parameter, path, prompt, query, titleLink} from "./parts.js"
+import {button, counted, ID_RULE, livePanel, page, parameter, path, prompt, query, titleBadge, titleLink}
+  from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -29,7 +30,7 @@ export function titlesScreen(signal) {
   const draw = ({titles, total}) => [
     table("Titles", [
       column("Title", title => titleLink(title.video_id, title.title)),
-      column("Status", title => badge(title.status)),
+      column("Status", title => titleBadge(title)),
       column("Video", title => title.is_available ? "Encoded" : "None"),
       column("Type", title => title.type === "series" ? "Series" : "Film"),
       column("Year", title => title.release_year),
