@@ -94,7 +94,7 @@ private final class OneProfile: StatementRunner {
     let refusal = { (hosts: [UUID]) -> String? in hosts.isEmpty ? nil : "too few" }
     let operators = Site(
       RouteTable([
-        NodeRoutes.tryRemoval(among: { [] }, refusal),
+        NodeRoutes.tryRemoval(access: .open, among: { [] }, refusal),
         NodeRoutes.removeMembers(among: { [] }) {
           removed.append($0)
           $1(refusal($0))

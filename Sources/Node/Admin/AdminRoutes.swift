@@ -95,7 +95,8 @@ struct AdminRoutes {
     return [
       NodeRoutes.removeMembers(among: members) { [unowned node] in node.remove($0, completion: $1) },
       NodeRoutes.abandonMembers(among: members) { [unowned node] in node.abandon($0, completion: $1) },
-      NodeRoutes.tryRemoval(among: members) { [unowned node] in node.refusal(ofRemoving: $0) },
+      NodeRoutes.tryRemoval(access: host.readingAccess, among: members) { [unowned node] in node.refusal(ofRemoving: $0)
+      },
     ]
   }
 }

@@ -98,9 +98,11 @@ enum NodeRoutes {
 
   /// Says whether members could leave. A method of its own: an older release, which does not know it, removes nobody.
   /// - Parameter refusal: why they could not; nil: they could.
-  static func tryRemoval(among members: @escaping () -> [Member], _ refusal: @escaping ([UUID]) -> String?) -> Route {
+  static func tryRemoval(
+    access: RouteAccess, among members: @escaping () -> [Member], _ refusal: @escaping ([UUID]) -> String?
+  ) -> Route {
     Route(
-      .get, "/members/{host_ids}", access: .open, listener: .admin, operation: "tryRemoval",
+      .get, "/members/{host_ids}", access: access, listener: .admin, operation: "tryRemoval",
       summary: "Checks whether DELETE would be accepted, without changing anything.",
       answers: [
         (204, "It would be accepted."), (400, "A host ID is not valid."), (409, "It would be refused; see detail."),
