@@ -24,6 +24,7 @@ extension NodeProcess {
   }
 
   static func mailSettings(_ mail: EmailSettings) throws -> MailSettings {
+    if let problem = mail.credentialsProblem { throw CommandFailure(problem) }
     guard ["smtp://", "smtps://", "file:/"].contains(where: mail.url.hasPrefix) else {
       throw CommandFailure("mail.url must be smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
     }

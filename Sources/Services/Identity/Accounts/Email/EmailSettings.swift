@@ -20,6 +20,13 @@ public struct EmailSettings: SettingsGroup {
   /// Empty if `reply_to` is not set, and nil if it is not an email address.
   public var replyAddress: String? { replyTo.isEmpty ? "" : EmailAddress(replyTo)?.text }
 
+  /// Such a password would be sent even without TLS. The text does not repeat the URL.
+  public var credentialsProblem: String? {
+    guard url.contains("@"), !url.hasPrefix("file:") else { return nil }
+    return "mail.url must not contain a user or a password. Use mail.user and mail.password_file, which log in only"
+      + " over TLS"
+  }
+
   public static var section: SettingsSection? {
     SettingsSection("mail", "Email to customers, such as password resets. Must be the same on every node.")
   }
