@@ -358,14 +358,14 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Configure",
     imports: [
-      "Base", "CLI", "CYAML", "Crypto", "Data", "Edge", "EdgeAPI", "Encoding", "Home", "LocalSystem", "Loop", "Media",
-      "Node", "Platform", "Text", "Web", "World",
+      "Base", "CLI", "CYAML", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Home", "LocalSystem",
+      "Loop", "Media", "Node", "Platform", "Text", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Install",
     imports: [
-      "Access", "Base", "CDeploy", "CLI", "Canary", "Configure", "Connect", "Data", "Delivery", "LocalSystem", "Media",
-      "Node", "Serve", "Sizing", "Web", "World",
+      "Access", "Base", "Billing", "CDeploy", "CLI", "Canary", "Configure", "Connect", "Data", "Delivery",
+      "LocalSystem", "Media", "Node", "Serve", "Sizing", "Web", "World",
     ], system: ["Glibc"]),
   Module(
     "Sources/Commands/Operate",
@@ -393,9 +393,9 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Publish",
     imports: [
-      "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Connect", "Crypto", "Delivery", "Encoding", "Events",
-      "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Records", "Shots", "Storefront",
-      "Text", "Titles", "ViewingReports", "Web", "World",
+      "Accounts", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect", "Crypto", "Delivery",
+      "Encoding", "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Node",
+      "Platform", "Records", "Shots", "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
     ], system: ["Glibc"], tests: nil),
   Module(
     "Sources/Commands/Support",
@@ -414,7 +414,7 @@ let modules: [Module] = [
     imports: [
       "Base", "CLI", "Configure", "Connect", "Crypto", "Data", "Edges", "Install", "LocalSystem", "Measure", "Nodetool",
       "Operate", "Publish", "Serve", "Support", "World",
-    ], system: ["Glibc"], tests: ["Encoding", "Node", "Web"]),
+    ], system: ["Glibc"], tests: ["Encoding", "Node", "Platform", "Web"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
     "Tests/TestWeb",

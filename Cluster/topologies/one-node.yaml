@@ -50,9 +50,14 @@ trust_whoever_reaches_the_internode_port: false
 # seconds. Then the cluster's feature level rises. See `marquee help upgrade`.
 feature_level_delay_s: 3600
 
-# CQL authentication. AllowAllAuthenticator accepts every client. PasswordAuthenticator requires a
-# login from credentials_file or a role. Without TLS, passwords are sent unencrypted.
+# CQL authentication. AllowAllAuthenticator accepts every client, so CQL then listens only on
+# loopback. PasswordAuthenticator requires a login from credentials_file or a role. Without TLS,
+# passwords are sent unencrypted.
 authenticator: AllowAllAuthenticator
+
+# If true, CQL may leave loopback with neither a login nor a client certificate. Only the network then
+# keeps other clients from reading and changing every table.
+allow_unauthenticated_cql: false
 
 # CQL users and password hashes, written by `marquee credentials set NAME` and reloaded on change.
 # Must be the same on every node. Roles from CREATE ROLE can also log in; the user cassandra creates
@@ -100,8 +105,9 @@ listen:
   # The port for Cassandra drivers and cqlsh.
   cql_port: 9042
   # The port for the HTTP API, the viewer's pages and media. With https_port and media_port, 0 closes
-  # it.
-  http_port: 8080
+  # it. auto is 8080, but 0 beside https_port once a listener or public_url is not on loopback, unless
+  # cdn.provider is varnish or public_url starts with http://.
+  http_port: auto
   # The same over TLS, with the certificate of client_encryption_options; 0 disables it. Must be the
   # same on every node; commands expect 8443.
   https_port: 0
@@ -445,9 +451,12 @@ cdn:
 
 # Subscriptions and payments. Must be the same on every node.
 billing:
-  # With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments
-  # are real.
+  # With none, no plans are sold. With test, plans are sold but no money is charged. With stripe,
+  # payments are real.
   provider: none
+  # If true and provider is none, anybody who signs up gets the basic plan. If false, that happens only
+  # while all listeners and listen.public_url are on loopback.
+  free: false
   # The base URL of the Stripe API.
   url: "https://api.stripe.com"
   # A file with the Stripe secret key.

@@ -16,6 +16,7 @@ extension LaunchFacts {
     case .test: payments = .test
     case .stripe: payments = .real
     }
+    withholdsPlans = host.settings.withholdsPlans
     hasPrices = try await seller?.hasPublishedPrices() ?? false
     mailURL = host.settings[EmailSettings.self].url
     publicOrigin = host.settings[ProxySettings.self].publicOrigin

@@ -196,7 +196,7 @@ final class Assembly {
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
     grace: grace, world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
     isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing?.seller,
-    logger: host.log,
+    withholdsPlans: host.settings.withholdsPlans, logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     featureLevel: { [host] in host.featureLevel }, profileSettings: host.settings[ProfileSettings.self])
 
@@ -257,7 +257,7 @@ final class Assembly {
 
   fileprivate var events: EventService { eventsAndFleet.events }
   fileprivate lazy var playbackLog = PlaybackLog(
-    session: session, shelf: shelf, world: world, needsPlan: billing != nil,
+    session: session, shelf: shelf, world: world, needsPlan: billing != nil || host.settings.withholdsPlans,
     allowedVideoIDs: PlaybackDecision.allowedVideoIDs)
 
   // MARK: Encoding and streaming
@@ -300,11 +300,12 @@ final class Assembly {
   fileprivate lazy var encoding = EncodingService(
     session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
     files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
-    logger: host.log, shelf: shelf, takeStill: artwork.take)
+    logger: host.log, shelf: shelf, takeStill: artwork.take, isExposed: host.settings[Exposure.self].isExposed,
+    editTitle: catalog.editTitle)
 
   fileprivate lazy var outageStarts = OutageStartService(
     host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing?.seller,
-    shelf: shelf)
+    withholdsPlans: host.settings.withholdsPlans, shelf: shelf)
 
   fileprivate var playback: PlaybackService {
     let origins = MediaOrigins(
@@ -313,7 +314,8 @@ final class Assembly {
     return PlaybackService(
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
       downloads: downloads,
-      plays: events, events: events, seller: billing?.seller, edges: fleet, heldEncode: encoding.heldEncode,
+      plays: events, events: events, seller: billing?.seller, withholdsPlans: host.settings.withholdsPlans,
+      edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,
       historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }

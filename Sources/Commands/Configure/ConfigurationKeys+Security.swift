@@ -69,8 +69,15 @@ extension ConfigurationKey {
         name: "authenticator",
         kind: .choice(\.authenticator, Configuration.Authentication.allCases.map(\.rawValue)),
         comment:
-          "CQL authentication. AllowAllAuthenticator accepts every client. PasswordAuthenticator requires a login"
-          + " from credentials_file or a role. Without TLS, passwords are sent unencrypted."
+          "CQL authentication. AllowAllAuthenticator accepts every client, so CQL then listens only on loopback."
+          + " PasswordAuthenticator requires a login from credentials_file or a role. Without TLS, passwords are sent"
+          + " unencrypted."
+      ),
+      ConfigurationKey(
+        name: "allow_unauthenticated_cql", kind: .flag(\.allowsUnauthenticatedCQL),
+        comment:
+          "If true, CQL may leave loopback with neither a login nor a client certificate. Only the network then keeps"
+          + " other clients from reading and changing every table."
       ),
       ConfigurationKey(
         name: "credentials_file", kind: .text(\.credentialsFile),

@@ -12,9 +12,12 @@ public struct ConfigurationFile: Equatable {
   var driverAddress = ""
   /// Those that listeners have for themselves.
   var ownAddresses = (cql: "", http: "", internode: "", admin: "")
-  public var ports = (cql: 9042, http: 8080, https: 0, internode: 7000, admin: 10000, media: 0)
+  /// `http` is nil for `auto`; see `httpPort`.
+  public var ports = (cql: 9042, http: Int?.none, https: 0, internode: 7000, admin: 10000, media: 0)
   public var seeds: [String] = []
   public var hostAddresses: [String] = []
+  /// Its place among its machine's nodes, from 1.
+  var nodeNumber = 1
   public var host = HostSettings()
   /// The keys that the file sets to their default number, which `values` cannot tell from `auto`.
   var explicitDefaults: Set<BudgetKey> = []
@@ -24,6 +27,7 @@ public struct ConfigurationFile: Equatable {
   public var tokenSecretFile = ""
   public var clusterSecretFile = ""
   var trustsWhoeverReachesInternode = false
+  var allowsUnauthenticatedCQL = false
   public var authenticator = Configuration.Authentication.allowAll.rawValue
   public var authorizer = Configuration.Authorization.allowAll.rawValue
   public var credentialsFile = ""
@@ -48,6 +52,7 @@ public struct ConfigurationFile: Equatable {
       && left.mediaDirectory == right.mediaDirectory
       && left.tokenSecretFile == right.tokenSecretFile && left.clusterSecretFile == right.clusterSecretFile
       && left.trustsWhoeverReachesInternode == right.trustsWhoeverReachesInternode
+      && left.allowsUnauthenticatedCQL == right.allowsUnauthenticatedCQL && left.nodeNumber == right.nodeNumber
       && left.authenticator == right.authenticator && left.authorizer == right.authorizer
       && left.credentialsFile == right.credentialsFile
       && left.clientEncryption == right.clientEncryption && left.serverEncryption == right.serverEncryption
@@ -65,6 +70,8 @@ public struct ConfigurationKey {
     case text(WritableKeyPath<ConfigurationFile, String>)
     /// A whole number in a range.
     case integer(WritableKeyPath<ConfigurationFile, Int>, ClosedRange<Int>)
+    /// A whole number in a range, or `auto` for nil.
+    case optionalInteger(WritableKeyPath<ConfigurationFile, Int?>, ClosedRange<Int>)
     /// A number of MiB in the file, bytes in the node.
     case mebibytes(WritableKeyPath<ConfigurationFile, Int>, ClosedRange<Int>)
     /// The same, or `auto` for nil.
@@ -258,8 +265,11 @@ extension ConfigurationKey {
         comment: "The port for Cassandra drivers and cqlsh."
       ),
       ConfigurationKey(
-        section: "listen", name: "http_port", kind: .integer(\.ports.http, 0...65535),
-        comment: "The port for the HTTP API, the viewer's pages and media. With https_port and media_port, 0 closes it."
+        section: "listen", name: "http_port", kind: .optionalInteger(\.ports.http, 0...65535),
+        comment:
+          "The port for the HTTP API, the viewer's pages and media. With https_port and media_port, 0 closes it. auto"
+          + " is 8080, but 0 beside https_port once a listener or public_url is not on loopback, unless cdn.provider"
+          + " is varnish or public_url starts with http://."
       ),
       ConfigurationKey(
         section: "listen", name: "https_port", kind: .integer(\.ports.https, 0...65535),

@@ -52,6 +52,7 @@ extension ConfigurationReader {
       file = try HostBudget(file, on: machine).share(of: file.address)
     }
     file = try file.ofNode(at: address)
+    if let problem = file.plainHTTPProblem { throw CommandFailure(problem) }
     let folder = Files.folder(of: path)
     func secret(_ name: String, _ read: (String) throws -> [UInt8]) throws -> [UInt8] {
       name.isEmpty ? [] : try read(file.absolute(name, in: folder))
@@ -79,7 +80,9 @@ extension ConfigurationFile {
       }
       return self
     }
-    guard hostAddresses.contains(address) else { throw CommandFailure("host_addresses does not list \(address)") }
+    guard let index = hostAddresses.firstIndex(of: address) else {
+      throw CommandFailure("host_addresses does not list \(address)")
+    }
     guard ownAddresses == ("", "", "", ""), driverAddress.isEmpty else {
       throw CommandFailure(
         "listen.cql_address and the other listen.*_address keys cannot be combined with host_addresses; remove them")
@@ -88,6 +91,7 @@ extension ConfigurationFile {
     if seeds.isEmpty { file.seeds = Array(hostAddresses.prefix(1)) }
     file.hostAddresses = []
     file.address = address
+    file.nodeNumber = index + 1
     file.values.dataDirectory += "/\(address)"
     if !mediaDirectory.isEmpty { file.mediaDirectory += "/\(address)" }
     return file

@@ -183,6 +183,9 @@ public struct ConfigurationReader {
     case .integer(let path, let range):
       guard let value = integer(entry.value, range: range, key: key) else { return }
       file[keyPath: path] = value
+    case .optionalInteger(let path, let range):
+      let isAuto = scalar(entry.value)?.lowercased() == "auto"
+      file[keyPath: path] = isAuto ? nil : integer(entry.value, range: range, key: key)
     case .mebibytes(let path, let range):
       guard let value = integer(entry.value, range: range, key: key) else { return }
       file[keyPath: path] = value << 20
@@ -234,7 +237,11 @@ public struct ConfigurationReader {
 
   private mutating func integer(_ node: YAMLNode, range: ClosedRange<Int>, key: ConfigurationKey) -> Int? {
     guard let value = scalar(node).flatMap({ Int($0) }) else {
-      let takesAuto = if case .share = key.kind { true } else { key.budgetKey != nil }
+      let takesAuto =
+        switch key.kind {
+        case .share, .optionalInteger: true
+        default: key.budgetKey != nil
+        }
       let wanted = takesAuto ? "auto or a whole number" : "a whole number"
       problem(node.line, "\(key.path) must be \(wanted)\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
       return nil
@@ -262,7 +269,7 @@ extension ConfigurationFile {
     result.mediaDirectory =
       mediaDirectory.isEmpty ? result.dataDirectory + "/media" : absolute(mediaDirectory, in: folder)
     result.listen = .init(
-      address: address, cqlPort: UInt16(ports.cql), httpPort: UInt16(ports.http),
+      address: address, cqlPort: UInt16(ports.cql), httpPort: UInt16(httpPort),
       internodePort: UInt16(ports.internode),
       adminPort: UInt16(ports.admin))
     let own: [(String, WritableKeyPath<Configuration.Listen, Endpoint>)] = [
@@ -270,7 +277,11 @@ extension ConfigurationFile {
       (ownAddresses.admin, \.admin),
     ]
     for (address, listener) in own where !address.isEmpty { result.listen[keyPath: listener].host = address }
-    result.services = withAbsoluteServiceFiles(in: folder).values.services
+    if !closedCQLEndpoints.isEmpty {
+      result.listen.closedCQL = result.listen.cql
+      result.listen.cql.host = loopbackCQLAddress
+    }
+    result.services = withAbsoluteServiceFiles(in: folder).serviceSettings
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }
     if ports.media != 0 { result.listen.media = Endpoint(result.listen.internode.host, UInt16(ports.media)) }
     if !driverAddress.isEmpty { result.listen.driverAddress = driverAddress }

@@ -88,7 +88,8 @@ extension ConfigurationFile {
     return format.keys.filter { written($0) != defaults.written($0) }.map { key in
       switch key.kind {
       case .text, .address, .addresses, .names: "\(key.path): [omitted]"
-      case .flag, .choice, .integer, .mebibytes, .share, .durability: "\(key.path): \(written(key))"
+      case .flag, .choice, .integer, .optionalInteger, .mebibytes, .share, .durability:
+        "\(key.path): \(written(key))"
       }
     }
   }
@@ -102,7 +103,7 @@ extension ConfigurationFile {
     case .address: "IP address or host name"
     case .addresses: "list of IP addresses or host names"
     case .names: "list of strings"
-    case .share(_, let range): "auto, or \(range.lowerBound) to \(range.upperBound)"
+    case .share(_, let range), .optionalInteger(_, let range): "auto, or \(range.lowerBound) to \(range.upperBound)"
     case .durability: Configuration.Durability.allCases.map(\.rawValue).joined(separator: ", ")
     }
   }
@@ -113,6 +114,7 @@ extension ConfigurationFile {
     case .choice(let path, _): self[keyPath: path]
     case .text(let path), .address(let path): rendered(self[keyPath: path])
     case .integer(let path, _): String(self[keyPath: path])
+    case .optionalInteger(let path, _): self[keyPath: path].map { String($0) } ?? "auto"
     case .mebibytes(let path, _): String(self[keyPath: path] >> 20)
     case .addresses(let path), .names(let path): "[" + self[keyPath: path].map(rendered).joined(separator: ", ") + "]"
     case .share(let path, _): self[keyPath: path].map { String($0 >> 20) } ?? "auto"

@@ -34,6 +34,9 @@ struct ClusterFiles {
 
   private var nodes: [String] { hosts.flatMap(\.addresses) }
 
+  /// Whether those who sign up to a new cluster will be unable to play.
+  var withholdsPlans: Bool { existing == nil && newTemplate.isExposed && !services.offersPlans }
+
   func write(to directory: String) throws {
     guard Files.type(of: directory) == nil else {
       throw CommandFailure("\(directory) exists, and init never overwrites. Name a new folder with --directory.")
@@ -98,6 +101,7 @@ struct ClusterFiles {
     try put(password + "\n", "cql-password")
     var template = newTemplate
     try services.apply(to: &template, in: folder, nodes: nodes)
+    if template.closesPlainHTTP || (balancer != nil && !services.hasVarnish) { template.ports.http = 0 }
     let heading = "`marquee init --from` copies this file for each host, and sets its address, datacenter and rack."
     try put(template.renderedWithoutDefaults(heading: heading), Self.template)
   }
@@ -136,7 +140,6 @@ struct ClusterFiles {
     file.adminNames = names + publicName.filter { InternetAddress.isHostName($0) && !names.contains($0) }
     file.values.services[ProxySettings.self] = proxy
     file.httpProxies = proxies
-    if balancer != nil, !services.hasVarnish { file.ports.http = 0 }
     file.ports.https = 8443
     file.ports.media = 7001
     file.tokenSecretFile = "token-secret"

@@ -113,6 +113,9 @@ enum InitCommand {
     if !files.proxy.publicURL.isEmpty, files.proxies.isEmpty {
       lines.append("No --proxies were given: add the load balancer's address to listen.http_proxies on each host.")
     }
+    if files.withholdsPlans {
+      lines.append("New accounts get no plan until you set billing.provider or billing.free (--billing, --free).")
+    }
     return lines
   }
 

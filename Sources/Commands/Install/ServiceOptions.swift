@@ -1,11 +1,14 @@
 // The options of `marquee init` for billing, email, backup and the CDN. Each sets one key of the configuration.
 
 import Base
+import Billing
 import CLI
 import Configure
 import Delivery
 import LocalSystem
+import Node
 import Serve
+import Web
 
 struct ServiceOptions {
   private struct Option {
@@ -56,17 +59,25 @@ struct ServiceOptions {
     ("--mail-url", nil, "--mail-from"), ("--mail-user", nil, "--mail-password-file"), ("--cdn", nil, "--cdn-url"),
   ]
 
-  static var rules: [OptionRule] { options.map(\.rule) }
+  private static let free = OptionRule(name: "--free", help: "Sells no plans: anybody who signs up can watch.")
+
+  static var rules: [OptionRule] { [free] + options.map(\.rule) }
 
   /// By key.
   private var values: [String: String] = [:]
   /// By file name.
   private var secrets: [String: String] = [:]
 
+  private let isFree: Bool
+
+  var offersPlans: Bool { isFree || values["billing.provider"] != nil }
+
   /// Varnish reaches the nodes only by plain HTTP.
   var hasVarnish: Bool { values["cdn.provider"] == CDNSettings.Provider.varnish.rawValue }
 
   init(_ arguments: Arguments) throws {
+    isFree = arguments.has(Self.free.name)
+    if isFree, arguments.has("--billing") { throw UsageFailure(message: "pass either --free or --billing") }
     for option in Self.options {
       guard let text = try arguments.line(option.rule.name, called: "a value") else { continue }
       if let parent = option.parent, !arguments.has(parent) {
@@ -105,6 +116,7 @@ struct ServiceOptions {
 
   /// Sets the keys, writes their files into the operator's folder, and checks both as a node would.
   func apply(to template: inout ConfigurationFile, in folder: String, nodes: [String]) throws {
+    template.values.services[BillingSettings.self].isFree = isFree
     for key in ConfigurationKey.all {
       guard let value = values[key.path] else { continue }
       if case .choice(let path, let names) = key.kind {

@@ -56,6 +56,8 @@ extension Command {
         options: [
           OptionRule(name: "--video-id", value: "ID", help: "The title's ID.", isRequired: true),
           OptionRule(name: "--title", value: "TEXT", help: "The name of a new title (default: the file name)."),
+          OptionRule(name: "--rating", value: "TEXT", help: "The title's maturity rating, such as PG-13 or FSK 12."),
+          OptionRule(name: "--publish", help: "Show a new title or a draft to viewers as soon as it is encoded."),
           OptionRule(
             name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
           OptionRule(name: "--in-place", help: "INPUT is in a folder that the nodes share; do not upload it."),
@@ -64,7 +66,8 @@ extension Command {
         ] + recipeOptions,
         notes:
           "INPUT is a file, an object in the cluster's bucket (s3://BUCKET/KEY or s3:KEY) or, with --in-place, an IMF"
-          + " package. The same command resumes an interrupted upload."
+          + " package. The same command resumes an interrupted upload.\n\n"
+          + "Without --publish, an unknown ID becomes a draft, unless the cluster and its public URL are on loopback."
       ) { arguments in
         guard arguments.has("--dry-run") else { return try EncodeCommand(arguments).run() }
         var recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())

@@ -2,6 +2,7 @@
 
 import Base
 import CLI
+import CatalogFiles
 import Connect
 import Encoding
 import LocalSystem
@@ -30,9 +31,21 @@ struct EncodeCommand {
     var wishes = try Self.wishes(arguments)
     wishes.videoID = videoID
     wishes.title = title
+    wishes.rating = try Self.rating(arguments)
+    wishes.publishes = arguments.has("--publish") ? true : nil
     self.wishes = wishes
     client = try APIClient(arguments)
     try source.check()
+  }
+
+  private static func rating(_ arguments: Arguments) throws(UsageFailure) -> String? {
+    guard let rating = arguments.text("--rating") else { return nil }
+    let limit = EncodeRequest.maxRatingBytes
+    guard !rating.allSatisfy(\.isWhitespace), (try? RequestValue(.string(rating)).text(maxBytes: limit)) != nil else {
+      throw UsageFailure(message: "--rating takes 1 to \(limit) bytes of text, such as PG-13 or FSK 12")
+    }
+    if let warning = CatalogReader.warning(aboutRating: rating) { Console.error("warning: \(warning)\n") }
+    return rating
   }
 
   /// They are checked here too: the node would refuse them only after the upload.
@@ -97,7 +110,7 @@ struct EncodeCommand {
         dubs.append((try await tracks.start(dub: file, as: dub.track, priority: wishes.priority), dub.path))
       }
       try await wait(for: job, tracks)
-      status.say("published as \(videoID)")
+      status.say(try await finishPublishing(world))
       var failures: [String] = []
       for dub in dubs {
         status.say("waiting for \(dub.path)")
@@ -115,6 +128,30 @@ struct EncodeCommand {
       }
       return CommandResult(.object(["job_id": .string(job.id), "video_id": .string(videoID), "encoding": title]), "")
     }
+  }
+
+  /// The node leaves a draft alone that has video already, or viewers would see the old one during the encode.
+  /// - Returns: whether viewers see the title, in words.
+  private func finishPublishing(_ world: World) async throws -> String {
+    let path = "/api/v1/catalog/\(videoID)"
+    let published = "published as \(videoID)"
+    let entry: Title
+    do {
+      let request = FetchRequest(.get, client.url(path), headers: client.headers(world))
+      entry = Title(response: try await client.sendRetrying(request, "the title", world: world))
+    } catch let failure as CommandFailure where failure.problem == "no-title" || wishes.publishes != true {
+      return published
+    }
+    guard entry.state != .live else { return published }
+    guard entry.state == .draft, wishes.publishes == true else {
+      let state = entry.state == .draft ? "a draft" : "withdrawn"
+      return "\(videoID) is encoded, but it is \(state); show it to viewers with marquee title publish \(videoID)"
+    }
+    let request = FetchRequest(
+      .patch, client.url(path), headers: client.headers(world, type: "application/json"),
+      body: .bytes(JSON.object(["state": "live"]).utf8))
+    _ = try await client.sendRetrying(request, "the title", world: world)
+    return published
   }
 
   /// It also shows, before a long upload, whether the node takes jobs at all.

@@ -131,6 +131,7 @@ enum NodeProcess {
       throw error
     }
     warnOfSharedAuthority(configuration, log: log)
+    warnOfClosedCQL(configuration.listen, log: log)
     ReloadSignal.handle(on: loop) {
       world.wire.reloadSecurity()
       authenticator?.reload()
@@ -187,6 +188,7 @@ enum NodeProcess {
       { _ = try countries(configuration) },
     ]
     steps += checks(configuration.services, loop: loop, log: log)
+    steps.append { warnOfClosedCQL(configuration.listen, log: log) }
     return steps + [{ warnOfSharedAuthority(configuration, log: log) }]
   }
 
@@ -223,6 +225,13 @@ enum NodeProcess {
     log.warning(
       "clients and nodes share a CA, so any client can impersonate a node: use separate CAs",
       ["ca": authority])
+  }
+
+  private static func warnOfClosedCQL(_ listen: Configuration.Listen, log: Logger) {
+    guard let closed = listen.closedCQL else { return }
+    log.warning(
+      "CQL stays on loopback, because clients need not authenticate",
+      ["cql": "\(listen.cql)", "closed": "\(closed)", "to_open_it": Configuration.Listen.openingCQL])
   }
 
   /// Nil where the system has none, and none is named.

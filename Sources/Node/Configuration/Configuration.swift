@@ -41,10 +41,15 @@ public struct Configuration: Hashable, Sendable {
 
   /// Where the node listens.
   public struct Listen: Hashable, Sendable {
+    public static let openingCQL =
+      "set authenticator: PasswordAuthenticator and credentials_file, or allow_unauthenticated_cql: true"
+
     /// What drivers, players and the other nodes are told: one that they can reach. The listeners are there too unless
     /// they have addresses of their own, as `0.0.0.0` for all of the machine's.
     public var address: String
     public var cql: Endpoint
+    /// Where CQL was to listen, if it stays on loopback because its clients need not authenticate.
+    public var closedCQL: Endpoint?
     /// What drivers are told instead of `address`.
     public var driverAddress: String?
     /// Closed if its port is 0.

@@ -44,6 +44,10 @@ public struct SecurityReview: Equatable, Sendable {
   init(_ configuration: Configuration, services: [ServiceFinding], store: StoreReport? = nil) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
+    if let closed = listen.closedCQL {
+      let remedy = "to open it, \(Configuration.Listen.openingCQL)"
+      add("cql at \(closed)", (.look, "closed, because clients need not authenticate", remedy))
+    }
     look(at: "http", listen.http.port == 0 ? (listen.https ?? listen.http) : listen.http) { Self.http(listen) }
     look(at: "internode", listen.internode) { Self.internode(configuration) }
     look(at: "admin", listen.admin) {

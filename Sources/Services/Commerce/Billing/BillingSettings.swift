@@ -7,6 +7,7 @@ public struct BillingSettings: SettingsGroup {
   public enum Provider: String, CaseIterable, Sendable { case none, test, stripe }
 
   public var provider = Provider.none
+  public var isFree = false
   var url = "https://api.stripe.com"
   var keyFile = ""
   var webhookSecretFile = ""
@@ -31,8 +32,14 @@ public struct BillingSettings: SettingsGroup {
         section: "billing", name: "provider",
         kind: .choice(\.providerName, Provider.allCases.map(\.rawValue)),
         comment:
-          "With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments"
+          "With none, no plans are sold. With test, plans are sold but no money is charged. With stripe, payments"
           + " are real."
+      ),
+      SettingKey(
+        section: "billing", name: "free", kind: .flag(\.isFree),
+        comment:
+          "If true and provider is none, anybody who signs up gets the basic plan. If false, that happens only while"
+          + " all listeners and listen.public_url are on loopback."
       ),
       SettingKey(
         section: "billing", name: "url", kind: .text(\.url), comment: "The base URL of the Stripe API."),

@@ -83,6 +83,15 @@ public final class CatalogService: TitleSource {
   public func title(holding id: String) async throws -> Title? { try await lookup.title(holding: id) }
   public func entry(_ id: String) async throws -> Title? { try await store.shared.title(id) }
 
+  /// Changes or adds a film or an episode in the name of the request's editor.
+  /// - Parameter patch: gets the entry as editors see it, or nil for an unknown ID. It returns nil to change nothing.
+  public func editTitle(_ id: String, for request: WebRequest, patch: @escaping (Title?) -> JSON?) async throws {
+    try await edits.perform(for: request) { transaction in
+      guard let json = patch(try await transaction.entry(id)?.shown) else { return }
+      try await TitleEditor(transaction: transaction).apply(TitleRequest(patch: json, of: id, for: request))
+    }
+  }
+
   var lookup: TitleLookup { TitleLookup(store: store, index: index) }
   var facts: BrowsingFacts { BrowsingFacts(lookup: lookup, clock: world.clock) }
 

@@ -20,6 +20,14 @@ struct TitleRequest {
     head = request.head
   }
 
+  /// A patch that another service makes while it answers a request.
+  init(patch: JSON, of id: String, for request: WebRequest) {
+    self.id = id
+    json = patch
+    replaces = false
+    head = request.head
+  }
+
   init(importing line: JSON, replaces: Bool) throws(Problem) {
     id = try RequestValue(line).object(of: ImportLine.fieldNames)["video_id"].identifier(maxBytes: Title.maxIDBytes)
     json = line

@@ -5,6 +5,7 @@
 
 import Base
 import Sessions
+import Web
 import World
 
 public struct Entitlement: Equatable, Sendable {
@@ -49,6 +50,10 @@ public struct PlanCell {
 
   /// Longer than clocks differ and a change of plan takes to reach the cell.
   private static let settledMicroseconds: Int64 = 30_000_000
+  private static let noPlanOnSale = Problem(
+    402, "no-plan", "The account has no plan",
+    "No plans are on sale. The operator can sell them with billing.provider, give everybody one with billing.free,"
+      + " or assign one with marquee account plan.")
 
   private let userID: UUID
   private let tier: Plan
@@ -56,9 +61,13 @@ public struct PlanCell {
   private let seller: (any PlanSeller)?
   fileprivate let country: String?
 
-  /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
+  /// - Parameters:
+  ///   - seller: with one, a customer without a plan has none. A node's canary is no customer.
+  ///   - withholdsPlans: whether the same holds without a seller.
   /// - Throws: 402 then; what the store throws.
-  public init(_ userID: UUID, _ session: StrongSession, reading: Reading, seller: (any PlanSeller)?) async throws {
+  public init(
+    _ userID: UUID, _ session: StrongSession, reading: Reading, seller: (any PlanSeller)?, withholdsPlans: Bool = false
+  ) async throws {
     let isStamped = seller?.supportsOwnPlans == true
     let read = isStamped ? UserTable.stampedTerms(of: userID) : UserTable.terms(of: userID)
     let session = session.acting(for: .user(userID))
@@ -70,6 +79,7 @@ public struct PlanCell {
       }
     let stored = try user?.subscription
     if let seller, user != nil, stored == nil { throw seller.noPlan }
+    if withholdsPlans, user != nil, stored == nil { throw Self.noPlanOnSale }
     self.userID = userID
     self.seller = seller
     tier = Plan(stored: stored)
@@ -98,11 +108,13 @@ public struct Payer {
   public let country: String?
 
   /// - Throws: as `PlanCell`.
-  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?, world: World) async throws {
+  public init(
+    _ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?, withholdsPlans: Bool = false, world: World
+  ) async throws {
     let began = world.clock.wallMicroseconds
     let plan =
       seller?.supportsOwnPlans == true ? world.spawner.begin { try await seller?.stampedPlan(of: userID) } : nil
-    let cell = try await PlanCell(userID, session, reading: .serial, seller: seller)
+    let cell = try await PlanCell(userID, session, reading: .serial, seller: seller, withholdsPlans: withholdsPlans)
     var known: Entitlement?
     if let plan { known = cell.entitlement(by: try await plan.result().get(), readAtMicroseconds: began) }
     entitlement = try await cell.entitlement(known: known)

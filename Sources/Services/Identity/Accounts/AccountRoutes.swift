@@ -68,12 +68,13 @@ struct AccountRoutes {
   let passwords: Passwords
   let personalData: PersonalData
   let seller: (any PlanSeller)?
+  let freePlan: Plan?
   let logger: Logger
 
   private func summary(of userID: UUID) async throws -> AccountSummary {
     let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
     let stored = try user?.subscription
-    let plan = stored == nil && seller != nil ? nil : Plan(stored: stored)
+    let plan = stored == nil ? freePlan : Plan(stored: stored)
     var summary = AccountSummary(email: try user?.email, country: try user?.country)
     summary.hasBilling = seller == nil ? nil : true
     summary.plan = plan?.rawValue

@@ -25,15 +25,18 @@ public final class AccountService: Service {
   private let signOuts: SignOutList
   private let streams: Streams
 
-  /// - Parameter services: all services of the node, for export and erasure.
+  /// - Parameters:
+  ///   - withholdsPlans: whether new accounts get no plan even without a seller.
+  ///   - services: all services of the node, for export and erasure.
   public init(
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     grace: OutageGrace, world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
-    isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?,
+    isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
     logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
     featureLevel: @escaping () -> FeatureLevel, profileSettings: ProfileSettings = ProfileSettings()
   ) {
     let clock = world.clock
+    let freePlan: Plan? = seller == nil && !withholdsPlans ? .basic : nil
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
     let rest = ProfileRest(settings: profileSettings, streams: streams, clock: clock, featureLevel: featureLevel)
     let tokens = bearerTokens.map(SessionTokens.init)
@@ -56,8 +59,7 @@ public final class AccountService: Service {
     registration = Registration(
       store: store, available: available, addresses: addresses, passwords: passwords, sessions: sessions,
       profiles: profiles, outbox: outbox, throttle: throttle, brand: brand, clock: clock, entropy: world.entropy,
-      plan: seller == nil ? .basic : nil,
-      areUsersMigrating: areUsersMigrating)
+      plan: freePlan, areUsersMigrating: areUsersMigrating)
     personalData = PersonalData(
       store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes,
       erasureEmails: outbox?.erasures, clock: clock, services: services)
@@ -73,14 +75,15 @@ public final class AccountService: Service {
     let customers = CustomerList(
       available: available, addresses: addresses, personalData: personalData, seller: seller, spawner: world.spawner)
     let customerImport = CustomerImport(
-      store: store, addresses: addresses, queue: queue, seller: seller, sendsEmail: post != nil,
+      store: store, addresses: addresses, queue: queue, seller: seller, freePlan: freePlan, sendsEmail: post != nil,
       areUsersMigrating: areUsersMigrating)
     let slots = SlotRoutes(streams: streams, downloads: downloads)
     let locks = ProfileLocks(
       available: available, strong: strong, profiles: profiles, passwords: passwords, sessions: sessions,
       entropy: world.entropy)
     let account = AccountRoutes(
-      available: available, passwords: passwords, personalData: personalData, seller: seller, logger: logger)
+      available: available, passwords: passwords, personalData: personalData, seller: seller, freePlan: freePlan,
+      logger: logger)
     let support = SupportRoutes(
       strong: strong, addresses: addresses, sessions: sessions, streams: streams, downloads: downloads,
       personalData: personalData, seller: seller)
@@ -92,8 +95,7 @@ public final class AccountService: Service {
       session.signInRoutes, requests.routes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes,
       locks.routes, slots.downloadRoutes, account.routes, change.viewerRoutes, support.routes, change.supportRoutes,
       BounceRoutes(addresses: addresses, bounces: bounces).routes, customers.routes, [customerImport.route],
-      browser.routes,
-      OAuthRoutes(signIn: byCode, sessions: sessions).routes, ApprovalRoutes(signIn: byCode).routes,
+      browser.routes, OAuthRoutes(signIn: byCode, sessions: sessions).routes, ApprovalRoutes(signIn: byCode).routes,
     ].flatMap(\.self)
   }
 

@@ -23,7 +23,7 @@ struct Registration {
   let brand: Brand
   let clock: any Clock
   let entropy: any Entropy
-  /// A new account's; nil if plans are sold.
+  /// A new account's; nil unless the service is free.
   let plan: Plan?
   /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
   let areUsersMigrating: () -> Bool

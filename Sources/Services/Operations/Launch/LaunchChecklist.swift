@@ -13,6 +13,7 @@ public struct LaunchFacts {
   }
 
   public var payments = Payments.none
+  public var withholdsPlans = false
   public var hasPrices = false
   public var mailURL = ""
   public var backup = Backup.none
@@ -65,7 +66,7 @@ extension LaunchChecklist {
     add("identity", "Identity", Self.identity(brand.identity))
     add("legal", "Legal pages", Self.legal(brand.legalVersions))
     add("prices", "Prices", Self.prices(facts))
-    add("payments", "Payment provider", Self.payments(facts.payments))
+    add("payments", "Payment provider", Self.payments(facts))
     add("email", "Email", Self.email(facts.mailURL))
     add("backup", "Backup", Self.backup(facts.backup))
     add("public_url", "Public URL", Self.publicURL(facts.publicOrigin))
@@ -99,9 +100,12 @@ extension LaunchChecklist {
     return Finding("You have published no prices.", remedy: "\(first) your plans in the desk.")
   }
 
-  private static func payments(_ payments: LaunchFacts.Payments) -> Finding {
+  private static func payments(_ facts: LaunchFacts) -> Finding {
     let remedy = "Set `billing.provider` to `stripe` on every node."
-    switch payments {
+    switch facts.payments {
+    case .none where facts.withholdsPlans:
+      return Finding(
+        "There is none, so new accounts get no plan.", remedy: "\(remedy) For a free service, set `billing.free`.")
     case .none: return Finding("There is none, so everybody watches for free.", remedy: remedy)
     case .test: return Finding("The test provider charges no money.", remedy: remedy)
     case .real: return Finding("Stripe is configured.")

@@ -65,11 +65,14 @@ public struct EncodeJob: APIListItem {
 
 public struct EncodeRequest: APIObject, Sendable {
   public static let blank = Self()
+  public static let maxRatingBytes = 32
   public var videoID = ""
   public var uploadID: UUID?
   public var sourceKey: String?
   public var sourcePath: String?
   public var title: String?
+  public var rating: String?
+  public var publishes: Bool?
   public var priority: Int?
   public var recipe = RecipeSettings.blank
 
@@ -89,6 +92,13 @@ public struct EncodeRequest: APIObject, Sendable {
     field("title", &title, "The title's name, used if the catalogue has none.") {
       try $0.text(maxBytes: VideoID.maxTitleBytes)
     }
+    field("maturity_rating", &rating, "Sets the title's rating at once, such as PG-13 or FSK 12.") {
+      try $0.text(maxBytes: Self.maxRatingBytes)
+    }
+    field(
+      "publish", &publishes,
+      "If true, a new title, or a draft without video, goes live with this encode. If false, a new title is a draft."
+        + " That is the default, unless all listeners and the public URL are on loopback.")
     recipe.list(&field)
     field.priority(&priority)
   }

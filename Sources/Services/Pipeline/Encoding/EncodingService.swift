@@ -16,6 +16,10 @@ import World
 public final class EncodingService: Service {
   /// Is given a good frame of each title, as JPEG, before the title is published; again where it throws.
   public typealias TakeStill = (_ still: [UInt8], _ videoID: String) async throws -> Void
+  /// Applies the patch, if any, that is made of the catalogue's entry for an ID.
+  public typealias EditTitle = (
+    _ videoID: String, _ request: WebRequest, _ patch: @escaping (Title?) -> JSON?
+  ) async throws -> Void
 
   private static let jobName = "schedule_encodes"
   /// Between two rounds; after one that failed (no keyspace, no quorum) longer.
@@ -38,15 +42,19 @@ public final class EncodingService: Service {
   private let ladderReview: LadderReview
   private let detection: DetectionJob
   private let options: EncodingOptions
+  private let isExposed: Bool
+  private let editTitle: EditTitle
   private var task: SpawnedTask?
   private var world: World { context.world }
 
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
-    shelf: Shelf, takeStill: @escaping TakeStill
+    shelf: Shelf, takeStill: @escaping TakeStill, isExposed: Bool, editTitle: @escaping EditTitle
   ) {
     self.options = options
+    self.isExposed = isExposed
+    self.editTitle = editTitle
     context = EncodingContext(
       session: session, world: world, directory: directory, localHostID: localHostID, files: files,
       sharedFiles: sharedFiles, options: options,
@@ -155,9 +163,10 @@ public final class EncodingService: Service {
   public var routes: [Route] {
     let sources = SourceResolver(context: context, prefixes: options.sourcePrefixes, maxBytes: options.maxUploadBytes)
     let conversions = ConversionRoutes(context: context, manager: manager).routes
-    return JobRoutes(store: context.store, manager: manager, sources: sources, uploads: uploads).routes + [
-      interimReports.route
-    ] + inbox.routes
+    let jobs = JobRoutes(
+      store: context.store, manager: manager, sources: sources, uploads: uploads, isExposed: isExposed,
+      editTitle: editTitle)
+    return jobs.routes + [interimReports.route] + inbox.routes
       + context.subtitles.routes + TrackRoutes(context: context).routes + MarkerRoutes(context: context).routes
       + conversions
   }

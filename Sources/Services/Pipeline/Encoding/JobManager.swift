@@ -32,6 +32,18 @@ final class JobManager {
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, sourceBytes: Int64 = 0,
     recipe: Recipe? = nil, priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
+    let job = try await checkedJob(
+      id, videoID: videoID, title: title, uploadID: uploadID, source: source, sourceBytes: sourceBytes, recipe: recipe,
+      priority: priority)
+    try await start(job)
+    return job
+  }
+
+  /// The first half of `createJob`, which stores nothing.
+  func checkedJob(
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource?, sourceBytes: Int64,
+    recipe: Recipe?, priority: Int
+  ) async throws(EncodingFailure) -> JobRecord {
     if context.shelf.isDeleted(videoID) { throw .deleted }
     if !context.shelf.holds(videoID), !context.shelf.hasRoom(for: 1) { throw .catalogFull(context.shelf.full) }
     let holder = source == nil ? await context.copies.holder(ofUpload: uploadID) : (context.localHostID, sourceBytes)
@@ -53,16 +65,18 @@ final class JobManager {
       // A title with a ladder is playable already.
       if recipe.isQuickFirst, try await store.published(videoID)?.isQuick == false { recipe.isQuickFirst = false }
     } catch { throw .store(error) }
-    let job = JobRecord(
+    return JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
       source: source, sourceBytes: recipe.isParallel ? sizeBytes : nil, recipe: recipe, priority: priority)
+  }
+
+  func start(_ job: JobRecord) async throws(EncodingFailure) {
     do throws(QueryFailure) {
       try await store.insert(job)
       if let quick = job.quickJob { try await store.insert(quick) }
     } catch { throw .store(error) }
     context.logger.info("encode job created", ["job": job.id.description])
-    return job
   }
 
   /// A dub may wait for an encode that is under way.

@@ -10,6 +10,8 @@ struct JobRoutes {
   let manager: JobManager
   let sources: SourceResolver
   let uploads: UploadSweeper
+  let isExposed: Bool
+  let editTitle: EncodingService.EditTitle
 
   var routes: [Route] { jobRoutes + [steeringRoute, retryRoute, overrulingRoute] }
 
@@ -59,6 +61,31 @@ struct JobRoutes {
     }
   }
 
+  private func createJob(_ request: WebRequest) async throws -> JobRecord {
+    let found = try await sources.source(in: request.json)
+    let upload = found == nil ? try request.json["upload_id"].uuid() : request.ids.time
+    var wanted = EncodeRequest.blank
+    let job = try await uploads.removingRefused(upload) {
+      // The target limits floor_vmaf even if the request names none.
+      wanted.recipe.targetVMAF = manager.defaultRecipe.targetVMAF
+      try wanted.read(request.json)
+      var recipe = manager.defaultRecipe
+      // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
+      recipe.protection = try await store.protection(of: wanted.videoID)
+      return try await manager.checkedJob(
+        request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, source: found?.source,
+        sourceBytes: found?.sizeBytes ?? 0, recipe: wanted.recipe.applied(to: recipe), priority: wanted.priority ?? 0)
+    }
+    let hasVideo = try await store.published(job.videoID) != nil
+    if job.recipe.dub == nil, wanted.mayChangeEntry(hasVideo: hasVideo, isExposed: isExposed) {
+      try await editTitle(job.videoID, request) { [wanted, isExposed] in
+        wanted.entryPatch(for: $0, hasVideo: hasVideo, isExposed: isExposed)
+      }
+    }
+    try await manager.start(job)
+    return job
+  }
+
   private var jobRoutes: [Route] {
     [
       Route(
@@ -73,21 +100,7 @@ struct JobRoutes {
         ],
         result: .response(EncodeJob.self)
       ) { request in
-        let found = try await sources.source(in: request.json)
-        let upload = found == nil ? try request.json["upload_id"].uuid() : request.ids.time
-        let job = try await uploads.removingRefused(upload) {
-          var wanted = EncodeRequest.blank
-          // The target limits floor_vmaf even if the request names none.
-          wanted.recipe.targetVMAF = manager.defaultRecipe.targetVMAF
-          try wanted.read(request.json)
-          var recipe = manager.defaultRecipe
-          // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
-          recipe.protection = try await store.protection(of: wanted.videoID)
-          return try await manager.createJob(
-            request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, source: found?.source,
-            sourceBytes: found?.sizeBytes ?? 0, recipe: wanted.recipe.applied(to: recipe),
-            priority: wanted.priority ?? 0)
-        }
+        let job = try await createJob(request)
         var response = WebResponse(job.shown, status: 202)
         response.head.add("Location", "/api/v1/encodes/\(job.id)")
         return response

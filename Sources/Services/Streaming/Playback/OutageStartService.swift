@@ -33,6 +33,7 @@ public final class OutageStartService: Service {
   private let starts: OutageStarts
   private let accounts: AccountStore
   private let seller: (any PlanSeller)?
+  private let withholdsPlans: Bool
   private let shelf: Shelf
   private let session: AvailableSession
   private let world: World
@@ -42,7 +43,7 @@ public final class OutageStartService: Service {
 
   public init(
     host: any ServiceHost, grace: OutageGrace, streams: ProvisionalStreams, accounts: AccountStore,
-    seller: (any PlanSeller)?, shelf: Shelf
+    seller: (any PlanSeller)?, withholdsPlans: Bool, shelf: Shelf
   ) {
     isEnabled = host.settings[PlaybackSettings.self].allowsOutageStarts
     let period = Duration.seconds(host.settings[PlaybackSettings.self].outageGraceSeconds)
@@ -54,6 +55,7 @@ public final class OutageStartService: Service {
     self.streams = streams
     self.accounts = accounts
     self.seller = seller
+    self.withholdsPlans = withholdsPlans
     self.shelf = shelf
   }
 
@@ -105,7 +107,8 @@ public final class OutageStartService: Service {
     guard let sessionID = stream.sessionID, try await accounts.isSignedIn(start.userID, sessionID) else {
       throw Problem.signedOut
     }
-    let payer = try await Payer(start.userID, session.strong, seller: seller, world: world)
+    let payer = try await Payer(
+      start.userID, session.strong, seller: seller, withholdsPlans: withholdsPlans, world: world)
     let viewer = Viewer(plan: payer.entitlement.limits.tier, countries: [payer.country, start.country])
     for case let id? in [stream.videoID, shelf.series(of: stream.videoID)] {
       let rights = try await session.strong.read(LicenceTable.rights(of: id))

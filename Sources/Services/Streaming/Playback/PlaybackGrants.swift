@@ -36,6 +36,7 @@ struct PlaybackGrants {
   let positions: EpisodePositions
   let preferences: PreferenceStore
   let seller: (any PlanSeller)?
+  let withholdsPlans: Bool
   let world: World
 
   /// Reads ahead what a film or the likely episode needs. What turns out to belong to another ID is read afterwards.
@@ -54,7 +55,9 @@ struct PlaybackGrants {
     let likelyEncode = isLikelyFilm ? beginReadingEncode(of: request.videoID, shared) : nil
     let namedID = likelyID == request.videoID ? request.episodeID : request.videoID
     var likely = namedID.flatMap { shelf.series(of: $0) == likelyID ? beginReadingEpisode($0, shared) : nil }
-    let payer = world.spawner.begin { try await Payer(profile.userID, session.strong, seller: seller, world: world) }
+    let payer = world.spawner.begin {
+      try await Payer(profile.userID, session.strong, seller: seller, withholdsPlans: withholdsPlans, world: world)
+    }
     var rights = beginReadingRights(of: likelyID, shared)
     let preferred = world.spawner.begin { try await preferences.read(profile.id, inAccount: profile.userID) }
 

@@ -32,7 +32,7 @@ public final class PlaybackService: Service {
   public init(
     session: AvailableSession, world: World, origins: MediaOrigins, signer: MediaSigner, shelf: Shelf,
     titles: any TitleSource, streams: any StreamSlots, downloads: any DownloadSlots, plays: any PlayCounter,
-    events: any PlayerEventSink, seller: (any PlanSeller)?, edges: (any EdgeDirectory)?,
+    events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false, edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
@@ -40,7 +40,7 @@ public final class PlaybackService: Service {
     preferences = PreferenceStore(session: session, clock: world.clock, featureLevel: featureLevel)
     let grants = PlaybackGrants(
       session: session, shelf: shelf, titles: titles, positions: episodes, preferences: preferences, seller: seller,
-      world: world)
+      withholdsPlans: withholdsPlans, world: world)
     let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
     decisions = DecisionLog(session: session, clock: world.clock)
     starts = StreamStarts(

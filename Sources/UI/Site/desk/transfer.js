@@ -7,7 +7,8 @@ import {ask, Refusal, session, unlessMissing} from "../staff/api.js"
 import {path, uuid} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
-/** @typedef {{videoID: string, seriesID?: string, name: string, replaces: boolean, recipe: Json}} Order */
+/** @typedef {{videoID: string, seriesID?: string, name: string, replaces: boolean, recipe: Json}} BasicOrder */
+/** @typedef {BasicOrder & {publish?: true}} Order */
 /** @typedef {{file: File, track?: string}} Sidecar Subtitles, or without a track the thumbnail. */
 
 const PART_BYTES = 8 << 20
@@ -42,7 +43,7 @@ export class Transfer {
   }
 
   /**
-   * A new title is made a draft first, so that its encode does not publish it.
+   * A new title is made a draft first, so that its encode publishes it only if the order says so.
    * @param {Order} order @param {Promise<void>} [turn] What it waits for.
    */
   async begin(order, turn) {
@@ -109,8 +110,8 @@ export class Transfer {
     }
     this.onChange()
     await ask("PUT", `${route}/checksum`, {size_bytes: file.size}, {signal, seconds: END_SECONDS})
-    this.job = await ask("POST", "/api/v1/encodes", {...order?.recipe, video_id: order?.videoID, upload_id: id},
-      {headers: {"Idempotency-Key": jobKey}, seconds: 20})
+    const request = {...order?.recipe, video_id: order?.videoID, upload_id: id, publish: order?.publish}
+    this.job = await ask("POST", "/api/v1/encodes", request, {headers: {"Idempotency-Key": jobKey}, seconds: 20})
     kept.remove(this.key)
     this.#set("done", "")
   }

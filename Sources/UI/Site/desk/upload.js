@@ -104,9 +104,10 @@ function orderForm(transfer, videoID) {
       field("ID", "id", {...ID_RULE, value: videoID || (earlier?.videoID ?? slug), readonly: !!videoID})),
     recipeFields(earlier?.recipe ?? {}),
     !videoID && checkbox("If a title has this ID, give it this video", "replaces"),
+    !videoID && checkbox("Show a new title to viewers as soon as it is encoded", "publish", earlier?.publish),
   ], "Start the upload", (/** @type {Json} */ values) => transfer.begin({
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
-    recipe: recipe(values),
+    recipe: recipe(values), publish: values.publish ? true : undefined,
   }), {describe})
 }
 

@@ -1,6 +1,7 @@
 // Each problem in a viewer's words, and the way on from it.
 import {usesDownloads} from "../offline/storage.js"
 import {apiNode} from "./api.js"
+import {brand} from "./brand.js"
 import {h, icon, pause} from "./dom.js"
 import {notice} from "./notice.js"
 import {backOff} from "./retry.js"
@@ -51,7 +52,7 @@ const WORDS = [
   ["not-yet", ({from_ms}) => from_ms ? t("This title arrives on {0}.", date(from_ms)) : t("This title is coming soon."), home],
   ["territory", () => t("This title isn’t available where you are. Is your account’s country right?"), account],
   ["plan", () => t("This title isn’t part of your plan."), account],
-  ["no-plan", () => t("To watch, you need a plan."), plans],
+  ["no-plan", () => t("To watch, you need a plan."), () => brand.sellsPlans ? plans() : account()],
   ["not-on-sale", () => t("This plan is no longer available."), membership],
   ["plan-downloads", () => t("Your plan doesn’t include downloads."), membership],
   ["plan-changed", () => t("Your plan has changed.")],

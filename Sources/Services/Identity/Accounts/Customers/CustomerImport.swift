@@ -26,6 +26,8 @@ struct CustomerImport {
   let addresses: EmailDirectory
   let queue: EmailQueue
   let seller: (any PlanSeller)?
+  /// For a customer whose row names no plan.
+  let freePlan: Plan?
   let sendsEmail: Bool
   let areUsersMigrating: () -> Bool
 
@@ -145,9 +147,12 @@ struct CustomerImport {
   /// The row in `users` is written last, and so marks the account as complete.
   /// - Returns: false if another account has the email address.
   private func create(_ customer: ImportedCustomer, _ userID: UUID, _ options: Options) async throws -> Bool {
-    let freePlan = seller == nil ? Plan(rawValue: customer.plan?.lowercased() ?? "basic") : nil
-    if seller == nil, freePlan == nil {
-      throw Problem.badRequest("Billing is off, so it must be basic, standard or premium.", pointer: "/plan")
+    var plan = freePlan
+    if seller == nil, let name = customer.plan {
+      plan = Plan(rawValue: name.lowercased())
+      guard plan != nil else {
+        throw Problem.badRequest("Billing is off, so it must be basic, standard or premium.", pointer: "/plan")
+      }
     }
     let digest = options.keys.digest(of: customer.address)
     guard [nil, userID].contains(try await addresses.owner(of: digest)) else { return false }
@@ -165,7 +170,7 @@ struct CustomerImport {
     _ = try await available.execute([ProfileTable.insert(profileID, userID: userID, profile)] + details)
     let now = queue.world.clock.wallMilliseconds
     try await available.write(
-      UserTable.insert(userID, email: customer.email, plan: freePlan, country: customer.country, atMilliseconds: now))
+      UserTable.insert(userID, email: customer.email, plan: plan, country: customer.country, atMilliseconds: now))
     return true
   }
 
