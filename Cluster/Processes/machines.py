@@ -95,6 +95,7 @@ class Machine:
         seeds = ", ".join(f"{PREFIX}.{seed}" for seed in network.machines[:3])
         (self.directory / "marquee.yaml").write_text(
             f"cluster_name: machines\ndata_directory: data\nseeds: [{seeds}]\nlisten: {{address: {self.address}}}\n"
+            "allow_unauthenticated_cql: true\nbilling: {free: true}\n"
             f"token_secret_file: {self.secret_file}\ncluster_secret_file: {cluster_secret}\n{configuration}")
 
     def start(self):

@@ -43,7 +43,7 @@ class Bed:
     def publish(self, video_id: str, seconds: int = 2, size: str = "160x90", node: str = "") -> None:
         source = clip(self.cluster.directory / f"{video_id}.mp4", seconds, size)
         options = ["--video-id", video_id, "--profile", "fixed_ladder", "--preset", "veryfast"]
-        self.cluster.marquee("encode", source, "--title", video_id, *options, node=node)
+        self.cluster.marquee("encode", source, "--title", video_id, "--publish", *options, node=node)
 
     def metric(self, name: str) -> float:
         """Summed over its labels and the running nodes."""
@@ -72,7 +72,7 @@ def production(
     if os.getuid() != 0 or not isolation.has_namespaces():
         pytest.skip("needs root, for network namespaces")
     names = [[f"m{machine}n{node}.internal.test" for node in range(nodes_each)] for machine in range(machines)]
-    options = ["--public-url", SITE, "--proxies", PROXIES]
+    options = ["--public-url", SITE, "--proxies", PROXIES, "--free"]
     with (
         closing(PrivateNetwork(directory)) as network,
         closing(Deployment(directory / "cluster", names, options, network.inside)) as cluster,
@@ -80,7 +80,7 @@ def production(
         network.name({node: f"{PRIVATE}.0.{number}" for number, node in enumerate(cluster.nodes, 1)})
         network.name({url.removeprefix("https://"): PUBLIC_ADDRESS for url in (SITE, MEDIA)})
         (directory / "mail").mkdir()
-        cluster.configure({"listen.http_port": 0, "mail.url": f"file:{directory}/mail", "mail.from": "tv@example.test"})
+        cluster.configure({"mail.url": f"file:{directory}/mail", "mail.from": "tv@example.test"})
         cluster.configure(settings or {})
         with network.inside():
             prepare()

@@ -129,7 +129,7 @@ def follows_late_tracks(device):
 def test_each_engine_plays_and_resumes_through_the_proxy(directory):
     with production(directory, machines=3) as bed, bed.proxies.running("nginx"):
         options = ["--video-id", "bunny", "--profile", "fixed_ladder", "--preset", "veryfast"]
-        bed.cluster.marquee("encode", tiny_clip(directory, 90), "--title", "Big Buck Bunny", *options)
+        bed.cluster.marquee("encode", tiny_clip(directory, 90), "--title", "Big Buck Bunny", "--publish", *options)
         for name in ENGINES:
             print(name, flush=True)
             Viewer(name)

@@ -69,7 +69,7 @@ def test_any_node_takes_an_upload_and_serves_media(directory):
             api("PUT", f"uploads/{upload}/checksum", {"sha256": hashlib.sha256(source).hexdigest()}, token)
         assert [file.name for file in directory.glob("**/uploads/*")] == [upload]
         order = {"upload_id": upload, "video_id": "film", "profile": "fixed_ladder", "preset": "veryfast"}
-        job = api("POST", "encodes", order, token)["job_id"]
+        job = api("POST", "encodes", order | {"publish": True}, token)["job_id"]
         wait_until(lambda: api("GET", f"encodes/{job}", token=token)["state"] == "published", 240, "it is published")
         viewer = Viewer("ada")
         for _ in bed.cluster.nodes:

@@ -27,6 +27,7 @@ private func problems(_ text: String) -> [String] {
 
 /// What an address that others reach wants.
 private let secret = "cluster_secret_file: secret\n"
+private let openCQL = "allow_unauthenticated_cql: true\n"
 private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  address: 127.0.0.1\n"
 
 @Suite struct ConfigurationTests {
@@ -82,7 +83,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
 
   /// A machine's nodes share a file, and nothing else.
   @Test func oneNodeOfAMachineHasItsAddress() throws {
-    let file = try read(least + "host_addresses: [10.0.0.1, 10.0.0.2]\nmedia_directory: /films\n" + secret)
+    let file = try read(least + "host_addresses: [10.0.0.1, 10.0.0.2]\nmedia_directory: /films\n" + secret + openCQL)
     let node = try file.ofNode(at: "10.0.0.2").resolved(folder: "/etc", secret: [])
     #expect(node.listen.cql == Endpoint("10.0.0.2", 9042))
     #expect(node.dataDirectory == "/etc/data/10.0.0.2" && node.mediaDirectory == "/films/10.0.0.2")
@@ -201,7 +202,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
 
   /// Others are told the node's address, wherever its ports listen.
   @Test func aPortHasAnAddressOfItsOwn() throws {
-    let file = try read(least + "  cql_address: 0.0.0.0\n  http_address: '::'\n  admin_address: 127.0.0.8\n")
+    let file = try read(least + "  cql_address: 0.0.0.0\n  http_address: '::'\n  admin_address: 127.0.0.8\n" + openCQL)
     let configuration = try file.resolved(folder: "/etc", secret: [])
     #expect(configuration.listen.address == "127.0.0.1")
     #expect(configuration.listen.cql == Endpoint("0.0.0.0", 9042))
