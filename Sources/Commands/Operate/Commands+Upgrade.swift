@@ -79,9 +79,6 @@ extension Command {
       "The cluster is at feature level \(status.level). A rollback to the previous release is still possible.",
       "An upgrade from data format 1 is the exception: it has no rollback, and ignores delays and holds.",
     ]
-    if status.level < 5 {
-      lines.append("Upgraded nodes hide episodes that are drafts or scheduled. marquee upgrade episodes lists them.")
-    }
     if status.obstacles.isEmpty {
       lines.append("It rises to level \(status.supportedLevel) in \(time), or at once with marquee upgrade finalize.")
       if status.waitSeconds > 0 {

@@ -62,7 +62,7 @@ extension Command {
           + " new title. An existing title keeps the fields and episodes that FILE lacks. A library import adds what is"
           + " missing and queues new or changed videos for encoding. Both are safe to run again.",
         importTitles),
-    ] + archiveCommands + episodeCommands + markerCommands
+    ] + archiveCommands + episodeCommands + [UpgradePreview.command] + markerCommands
   }
 
   private static var archiveCommands: [Command] {
