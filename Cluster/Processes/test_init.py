@@ -172,6 +172,8 @@ def test_init_refuses_a_public_certificate_that_cannot_work(directory):
         ([*PUBLIC, "--cdn-key-file", "key"], 64, "needs --cdn"),
         (["--hosts", "10.0.0.1", "--balancer", "nginx"], 64, "--public-url"),
         (["--hosts", "10.0.0.1"], 1, "openssl was not found"),
+        ([*PUBLIC, "--free", "--billing", "test"], 64, "either --free or --billing"),
+        ([*PUBLIC, "--mail-url", "smtp://tv:secret@mail.example.org", "--mail-from", "a@b.org"], 1, "--mail-user and"),
     ],
 )
 def test_bad_input_to_init_writes_nothing(directory, options, status, words):
