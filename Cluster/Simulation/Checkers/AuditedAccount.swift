@@ -84,8 +84,10 @@ struct AuditedAccount {
       add("receivables", 0 &- payment.refunded("pending"), payment)
     }
     for payment in payments { add("goodwill", payment.number("goodwill"), payment) }
+    // A pause cancels the invoice, once no payment of it is pending.
+    let awaited = payments.last { $0["state"] == "pending" }?["invoice"]
     if let subscription = standing["subscription"], subscription["is_unpaid"] == true,
-      subscription["state"] != "paused",
+      subscription["state"] != "paused" || awaited == subscription["first_document"],
       let invoice = document(subscription.number("first_document"))
     {
       add("receivables", invoice.number("total"), invoice)

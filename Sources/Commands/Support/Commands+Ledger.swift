@@ -24,7 +24,7 @@ extension Command {
         notes:
           "First has the node compare the ledger with Stripe. "
           + "Reads the billing tables over CQL, and is safe while billing is running. Exits with 1 if it finds a"
-          + " discrepancy; operations in progress are only listed.",
+          + " discrepancy, or the comparison fails; operations in progress are only listed.",
         audit),
       .remote(
         ["billing", "statement"], "Shows the ledger's balances for a period.", positions: ["FROM", "UNTIL"],
@@ -124,7 +124,7 @@ extension Command {
       "in_progress_count": .count(audit.inProgress.count), "discrepancy_count": .count(count),
       "is_compared_with_provider": .bool(omission == nil),
     ])
-    return CommandResult(json, lines: lines, status: problems.isEmpty ? 0 : 1)
+    return CommandResult(json, lines: lines, status: problems.isEmpty && !provider.hasFailed ? 0 : 1)
   }
 
   private static func period(_ arguments: Arguments) throws -> Range<Day> {

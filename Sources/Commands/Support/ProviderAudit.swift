@@ -30,8 +30,12 @@ struct ProviderAudit {
   var isStripe: Bool { status.hasProvider }
 
   var discrepancies: [String] {
-    status.differences.filter { $0.kind == .unmatched }.map { "\($0.providerID ?? ""): \($0.text)" }
+    status.differences.filter { $0.kind == .unmatched || $0.kind == .unreadEvent }
+      .map { "\($0.providerID ?? ""): \($0.text)" }
   }
+
+  /// Whether the comparison began, and did not finish.
+  var hasFailed: Bool { status.error != nil }
 
   var lines: [String] {
     var lines: [String] = []

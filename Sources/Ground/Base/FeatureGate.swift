@@ -13,6 +13,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
   case crashNotices, recentFailures, diskNotices, billingClock, outageGrace
   case episodePositions, announcementsAndDeletions, checkedDownloads, restingProfiles, profilePreferences
   case providerComparison, chargeNotices, subscriptionSupport, taxDetails, morePaymentMethods, accountEmails
+  case stripeDifferences
   case retention, cdnSegments, settingsComparison, indexPlans
   case refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
 
@@ -80,6 +81,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .cdnSegments: (5, "Segments from a CDN, at URLs that it checks itself")
     case .settingsComparison: (5, "The comparison of all nodes' settings in marquee doctor")
     case .indexPlans: (5, "Intersected indexes, indexes within a partition, and filtered or static vector indexes")
+    case .stripeDifferences: (6, "More kinds of billing difference, and a limit on renewals that errors hold up")
     case .refreshRetries: (6, "Retries of a refresh that void the earlier answer")
     case .orderedEdits: (6, "Edits of titles that are always ordered, and large versions that share chunks")
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")

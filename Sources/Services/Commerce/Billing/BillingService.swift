@@ -62,7 +62,7 @@ public final class BillingService: Service {
     )
     let accounts = AccountComparison(
       store: store, provider: provider, records: provider.records,
-      differences: DifferenceTable(session: strong, clock: clock))
+      differences: DifferenceTable(session: strong, clock: clock, level: options.featureLevel))
     processor = PaymentProcessor(
       store: store, provider: provider, comparison: accounts, metrics: metrics, clock: clock)
     let tasks = AccountTasks(processor: processor, numbering: numbering, subscribers: subscribers)

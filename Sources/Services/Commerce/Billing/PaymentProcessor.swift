@@ -66,10 +66,18 @@ struct PaymentProcessor {
         guard try await step(&record) || hasMoved else { break }
       } catch let failure as ProviderFailure {
         metrics.report(failure, of: record.id)
+        if try await store.change(&record, { RenewalStall.noteFailedCall(in: &$0.books) }) {
+          try await raiseStall(of: record, why: failure.description)
+        }
         return false
       }
     }
     return true
+  }
+
+  private func raiseStall(of record: BillingRecord, why: String) async throws {
+    guard let stall = record.books.standing.stall, stall.needsStaff else { return }
+    try await comparison.differences.raise(.stalled(stall, of: record, why: why))
   }
 
   /// The ledger may have gone back in time without knowing. So a change that bills, refunds or orders a renewal is
@@ -117,6 +125,7 @@ struct PaymentProcessor {
 
   /// - Returns: whether something has changed.
   private func step(_ record: inout BillingRecord) async throws -> Bool {
+    try await compareBeforeLateCharge(&record)
     let books = record.books
     if let digest = books.standing.claim {
       let gift = try await codes.claim(digest, for: record.id)
@@ -128,10 +137,27 @@ struct PaymentProcessor {
       if let message = outcome.providerMessage { metrics.report(ProviderFailure(message), of: record.id) }
       if try await store.change(&record, { $0.books.take(outcome, ofPayment: place) }) {
         if outcome.state != .pending { metrics.count("payments", outcome.state.rawValue) }
+        if record.books.standing.stall != books.standing.stall {
+          try await raiseStall(of: record, why: outcome.providerMessage ?? "the payment was cancelled at Stripe")
+        }
         return true
       }
     }
     return try await stepRefunds(&record)
+  }
+
+  /// The card may have been disputed since a renewal began. A failure does not hide what has become of that payment.
+  private func compareBeforeLateCharge(_ record: inout BillingRecord) async throws {
+    guard let payment = record.books.payments[place: record.books.pending], payment.returnURL == nil, isOld(payment),
+      !record.books.awaitsDebit, let customerID = record.books.standing.customerID
+    else { return }
+    do { _ = try await comparison.compare(&record, customerID: customerID) } catch let failure as ProviderFailure {
+      metrics.report(failure, of: record.id)
+    }
+  }
+
+  private func isOld(_ payment: Payment) -> Bool {
+    payment.beganMilliseconds + Self.patienceMilliseconds < clock.wallMilliseconds
   }
 
   /// A refund that is slow, or that the provider rejects, does not hold up the others.
@@ -157,10 +183,12 @@ struct PaymentProcessor {
 
   private func outcome(of payment: Payment, _ reference: Reference, _ books: Books) async throws -> Outcome {
     let standing = books.standing
-    let isOld = payment.beganMilliseconds + Self.patienceMilliseconds < clock.wallMilliseconds
+    let isOld = isOld(payment)
     // A customer who has left is not charged for a purchase that they began.
     let isAbandoned = standing.isErased || (isOld && (payment.returnURL != nil || payment.actionURL != nil))
-    let isGivenUp = !books.awaitsDebit && (isAbandoned || (payment.returnURL == nil && books.isCardDisputed))
+    let isCardGone = standing.card == nil || (isOld && standing.card?.id != payment.cardID)
+    let isCardBarred = payment.returnURL == nil && (books.isCardDisputed || isCardGone)
+    let isGivenUp = !books.awaitsDebit && (isAbandoned || isCardBarred)
     if let id = payment.providerID {
       return isGivenUp ? try await provider.cancel(payment: id) : try await provider.resume(payment, id: id, reference)
     }

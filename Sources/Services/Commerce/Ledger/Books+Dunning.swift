@@ -15,7 +15,10 @@ extension Books {
 
   /// The payment that rules out charging the account's card for the unpaid invoice without the customer.
   var hardDecline: Payment? {
-    payments.last {
+    // What a bank says of a debit holds for later invoices too.
+    let last = payments.last { $0.cardID == standing.card?.id && ($0.state == .succeeded || $0.isRefusedDebit) }
+    if last?.isRefusedDebit == true { return last }
+    return payments.last {
       $0.invoice == standing.subscription?.firstDocument && $0.cardID == standing.card?.id
         && FailureCode.hard.contains($0.failure ?? "")
     }
@@ -26,6 +29,7 @@ extension Books {
     guard let card = standing.card else { return false }
     let own = payments.filter { $0.cardID == card.id && $0.state == .succeeded }
     let consent = consent(to: card)
+    if let disputed = card.disputedMilliseconds, disputed >= consent { return true }
     return own.contains { $0.isDisputed && ($0.disputedMilliseconds ?? $0.beganMilliseconds) >= consent }
   }
 
@@ -35,9 +39,16 @@ extension Books {
     return max(card.addedMilliseconds ?? 0, last?.beganMilliseconds ?? 0)
   }
 
+  /// The latest time at which a dispute may have begun, by this node's clock.
+  func start(of dispute: ProviderDispute) -> Int64 {
+    min(nowMilliseconds, (dispute.milliseconds ?? nowMilliseconds) + Self.clockSkewMilliseconds)
+  }
+
   public var remedy: PaymentRemedy {
     guard standing.card != nil, !isCardDisputed else { return .newCard }
-    return hardDecline.map { $0.failure == FailureCode.needsAuthentication ? .confirm : .newCard } ?? .retry
+    guard let hardDecline else { return .retry }
+    // Only the provider's page can set up a debit's mandate.
+    return hardDecline.failure == FailureCode.needsAuthentication && !hardDecline.isRefusedDebit ? .confirm : .newCard
   }
 
   /// Counts a scheduled attempt as failed.
@@ -49,18 +60,28 @@ extension Books {
       retry(afterDays: days)
       return tell("invoice.past_due", "\(why). \(advice(for: subscription, retryDay: today + days))", payment: payment)
     }
+    pauseUnpaid(why, payment: payment)
+  }
+
+  /// Ends the grace period.
+  mutating func pauseUnpaid(_ why: String, payment: Int64? = nil) {
+    guard var subscription = standing.subscription else { return }
     if subscription.isEnding { standing.mustEnd = "It was cancelled." }
+    let hasInvoice = subscription.isUnpaid
+    if !hasInvoice { subscription.from = subscription.nextDay }
+    subscription.isUnpaid = true
     subscription.state = .paused
     subscription.nextDay = today + Self.lapseDays
     standing.subscription = subscription
-    waiveUnpaid()
+    // A pending payment may yet pay the invoice.
+    if hasInvoice, pending == nil { waiveUnpaid() }
     tell(
       "subscription.paused",
       "\(why). The subscription is paused, and ends on \(subscription.nextDay) unless a plan is chosen.",
       payment: payment)
   }
 
-  /// Leaves the invoice past due. By itself this uses up none of the grace period, and sends no email.
+  /// Leaves the invoice past due. By itself this uses up no attempt, and sends no email.
   mutating func retry(afterDays days: Int64) {
     let day = today + days
     standing.subscription?.state = .pastDue

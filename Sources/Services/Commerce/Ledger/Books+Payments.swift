@@ -150,6 +150,9 @@ extension Books {
       payment.invoice = issue(invoice)
     }
     payments[Int(place) - 1] = payment
+    let isUndecided = FailureCode.undecided.contains(outcome.failure ?? "")
+    let hasReachedBank = outcome.state != .pending && !isUndecided && outcome.failure != FailureCode.cardRemoved
+    if isDebit || hasReachedBank { standing.stall = nil }
     guard outcome.state != .pending else { return }
     standing.order = nil
     noteMandate(of: outcome, payment)
@@ -159,17 +162,18 @@ extension Books {
       if standing.isErased || payment.mustRefund == true {
         beginRefund(payment.amount, of: place, why: standing.isErased ? "Refund after account deletion" : "Refund")
       }
+    } else if standing.subscription?.state == .paused, payment.invoice == standing.subscription?.firstDocument {
+      // The grace period has ended meanwhile.
+      waiveUnpaid()
     } else if isDebit {
       missed(payment.failureText, payment: place)
     } else if isTooSmall, let invoice = payment.invoice {
       markPaid(invoice)
     } else if payment.returnURL != nil {
       tell("payment.failed", payment.failureText + ".", payment: place)
-    } else if outcome.failure == FailureCode.providerError
-      || (outcome.failure == FailureCode.abandoned && !wasWaitingForCustomer)
-    {
-      // No bank has declined it.
+    } else if isUndecided, !wasWaitingForCustomer || outcome.failure == FailureCode.providerError {
       retry(afterDays: 1)
+      RenewalStall.noteFailedAttempt(in: &self)
     } else {
       missed(payment.failureText, payment: place)
     }
@@ -189,7 +193,10 @@ extension Books {
       place.map { "payment \($0)" } ?? "document \(invoice)", in: document.currency, (.provider, .receivables, amount),
       (.credits, .receivables, document.total - amount))
     if var subscription = standing.subscription, subscription.isUnpaid {
+      let wasPaused = subscription.state == .paused
       (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
+      // Nobody is billed for the days of a pause.
+      if wasPaused, subscription.until < today { subscription.move(to: today) }
       standing.subscription = subscription
     }
     // The provider sees no charge for this period.
@@ -230,13 +237,19 @@ extension Books {
     card.needsMandate = known.needsMandate
     card.mandateID = known.mandateID
     card.addedMilliseconds = known.addedMilliseconds
+    card.disputedMilliseconds = known.disputedMilliseconds
     standing.card = card
     guard (card.lastDigits, card.year, card.month) != (known.lastDigits, known.year, known.month) else { return }
     standing.isCardWarned = false
     tell("card.changed", "The bank has reissued the card.")
   }
 
-  private mutating func removeCard(_ why: String) {
+  /// A bank account cannot be debited once its mandate has ended.
+  public mutating func endMandate(ofCard id: String) {
+    if standing.card?.id == id { removeCard("Its mandate has ended.") }
+  }
+
+  mutating func removeCard(_ why: String) {
     standing.card = nil
     standing.isCardAtProvider = nil
     let renewal = nextRenewal
@@ -322,7 +335,7 @@ extension Books {
     let amount = found.amount
     // A node of level 2 would drop the record of later fees, and they would be booked again.
     let fees = policy.level.allows(.disputeFees) ? found.fees : Array(found.fees.prefix(1))
-    let began = min(nowMilliseconds, (found.milliseconds ?? nowMilliseconds) + Self.clockSkewMilliseconds)
+    let began = start(of: found)
     payment.disputedMilliseconds = payment.disputedMilliseconds ?? began
     if found.isFraud, payment.isFraud == nil {
       payment.isFraud = true

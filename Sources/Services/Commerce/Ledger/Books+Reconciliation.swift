@@ -73,6 +73,8 @@ extension Books {
       payment.amount = charge.amount
       payment.providerID = charge.outcome.id
       payment.failure = charge.outcome.failure
+      payment.cardID = charge.card?.id ?? ""
+      payment.method = charge.card?.kind ?? .card
       payments.append(payment)
     }
     return .recorded

@@ -22,6 +22,8 @@ public struct Card: StoredObject, Sendable {
   public var fingerprint: String?
   /// When the customer entered it, since 1970.
   var addedMilliseconds: Int64?
+  /// When the last dispute began that is open or lost, and about a charge that is not in the ledger.
+  var disputedMilliseconds: Int64?
 
   /// The first day of its last month.
   var lastMonth: Day { Day(year: min(max(1970, year), 9999), month: min(max(1, month), 12)) }
@@ -39,5 +41,6 @@ public struct Card: StoredObject, Sendable {
     member("country", &country)
     member("fingerprint", &fingerprint)
     member("added_ms", &addedMilliseconds)
+    member("disputed_ms", &disputedMilliseconds)
   }
 }

@@ -12,6 +12,8 @@ public enum FailureCode {
   /// The bank advises against another attempt.
   public static let doNotRetry = "do_not_try_again"
   public static let needsAuthentication = "authentication_required"
+  /// A debit has no active mandate.
+  public static let noDebitMandate = "debit_not_authorized"
 
   /// These would tell somebody who tries stolen cards which of them are known.
   static let confidential: Set = [
@@ -24,11 +26,22 @@ public enum FailureCode {
   public static let hard: Set = [
     needsAuthentication, cardRemoved, doNotRetry, "highest_risk_level", "incorrect_number", "lost_card",
     "pickup_card", "revocation_of_all_authorizations", "revocation_of_authorization", "stolen_card",
-    "transaction_not_allowed", "stop_payment_order", "account_closed", "debit_not_authorized", "no_account",
+    "transaction_not_allowed", "stop_payment_order", "account_closed", noDebitMandate, "no_account",
   ]
+
+  /// No bank has declined these.
+  static let undecided: Set = [abandoned, providerError]
 }
 
 extension Payment {
+  /// Whether a bank has refused this debit for a reason that waiting does not cure. Each attempt takes days and has a
+  /// fee, and Stripe itself retries only a lack of funds (docs.stripe.com/payments/sepa-debit).
+  var isRefusedDebit: Bool {
+    guard method == .sepaDebit, let failure else { return false }
+    if failure == FailureCode.providerError { return isProcessing == true }
+    return !["insufficient_funds", FailureCode.abandoned, FailureCode.tooSmall].contains(failure)
+  }
+
   /// The payment as its customer may see it.
   public var forCustomer: Payment {
     var shown = self

@@ -18,7 +18,9 @@ public struct ImportedTerms {
   private(set) var otherSubscriptions: [String] = []
   /// The Stripe subscription that must not renew again.
   public private(set) var subscriptionToStop: String?
-  /// The Stripe subscription that is left running, because it is not paid up.
+  /// The same for one that Stripe has given up on. The account gets no plan for it.
+  public private(set) var lapsedSubscriptionToStop: String?
+  /// The Stripe subscription that is left running, because Stripe is still collecting its invoice.
   public private(set) var unpaidSubscription: ProviderSubscription?
   public private(set) var warnings: [String] = []
 
@@ -30,13 +32,15 @@ public struct ImportedTerms {
   ) throws(Problem) {
     row = imported
     let live = try Self.subscription(of: customer, named: row.subscriptionID)
-    otherSubscriptions = customer?.subscriptions.map(\.id).filter { $0 != live?.id } ?? []
+    // Only the file can say that one is for another product.
+    if row.subscriptionID != nil {
+      otherSubscriptions = customer?.subscriptions.map(\.id).filter { $0 != live?.id } ?? []
+    }
     card = live?.card ?? customer?.card
     isDecidedByStripe = live != nil
     // A takeover makes an export say cancelled, but not refunded or ended.
     if live?.isTakenOver == true, live?.isEnding == true, row.isEnding, row.plan == nil { return }
     if let live { try takeState(of: live) }
-    if live?.isPaid == false { unpaidSubscription = live }
     guard live?.isPaid ?? (row.plan != nil && (!row.isEnding || row.paidUntil != nil)) else {
       if row.customerID != nil, !row.isEnding {
         warnings.append("The row has a Stripe customer, but no plan and no live subscription. It gets no plan.")
@@ -72,7 +76,8 @@ public struct ImportedTerms {
   {
     let all = customer?.subscriptions ?? []
     if all.isEmpty || id == "none" { return nil }
-    if id == nil, all.count == 1 { return all[0] }
+    let running = all.filter { !$0.isDormant }
+    if id == nil, running.count <= 1 { return running.first ?? all[0] }
     guard let named = all.first(where: { $0.id == id }) else {
       throw .badRequest(
         "The customer has other live subscriptions at Stripe. Put the ID of this service's into the column"
@@ -82,13 +87,7 @@ public struct ImportedTerms {
   }
 
   private mutating func takeState(of live: ProviderSubscription) throws(Problem) {
-    guard live.isPaid else {
-      warnings.append(
-        "The subscription is not paid up at Stripe, which goes on collecting. The account gets no plan. Import a"
-          + " new export once it is paid.")
-      row.isEnding = true
-      return
-    }
+    guard live.isPaid else { return takeState(ofUnpaid: live) }
     if !live.isEnding {
       guard !row.isEnding || row.subscriptionID != nil else {
         throw .badRequest(
@@ -102,13 +101,28 @@ public struct ImportedTerms {
       }
       subscriptionToStop = live.id
     }
-    row.isTrial = live.isTrial
+    row.isTrial = live.status == .trialing
     if !live.isEnding || live.isTakenOver {
       row.isEnding = false
     } else if !row.isEnding, !row.options.trustsFile {
       warnings.append("It is cancelled at Stripe, and will not renew. If you stopped it yourself, pass --trust-file.")
       row.isEnding = true
     }
+  }
+
+  private mutating func takeState(ofUnpaid live: ProviderSubscription) {
+    row.isEnding = true
+    guard live.isDormant else {
+      unpaidSubscription = live
+      warnings.append(
+        "The subscription is not paid up at Stripe, which goes on collecting. The account gets no plan. Import a"
+          + " new export once it is paid.")
+      return
+    }
+    warnings.append(
+      "The subscription is \(live.status.rawValue) at Stripe, which no longer collects it. The account gets no plan,"
+        + " and the customer can subscribe again.")
+    if live.status == .unpaid, row.options.stopsStripe, !live.isEnding { lapsedSubscriptionToStop = live.id }
   }
 
   private mutating func takePrice(of live: ProviderSubscription, _ market: Market) throws(Problem) {

@@ -21,16 +21,26 @@ public struct ProviderCustomer: Sendable {
   public func rivals(of books: Books) -> [ProviderSubscription] {
     subscriptions.filter { subscription in
       books.standing.otherSubscriptions?.contains(subscription.id) != true
-        && (subscription.mayCharge || subscription.lastDay(in: books.market) >= books.today)
+        && !subscription.isDormant && (subscription.mayCharge || subscription.lastDay(in: books.market) >= books.today)
     }.sorted { $0.mayCharge && !$1.mayCharge }
   }
 }
 
 public struct ProviderSubscription: Sendable {
+  /// The raw values are Stripe's. Its other two, `canceled` and `incomplete_expired`, are final.
+  public enum Status: String, Sendable {
+    case trialing, active
+    /// Stripe is still trying to collect the first invoice, or a later one.
+    case incomplete
+    case pastDue = "past_due"
+    /// Stripe has given up, and attempts no more invoices.
+    case unpaid
+    /// Its trial has ended without a payment method. It makes no invoices unless somebody resumes it.
+    case paused
+  }
+
   public var id = ""
-  /// False if it is past due, paused or incomplete.
-  public var isPaid = true
-  public var isTrial = false
+  public var status = Status.active
   /// Since 1970.
   public var periodEndSeconds: Int64 = 0
   public var isEnding = false
@@ -48,8 +58,12 @@ public struct ProviderSubscription: Sendable {
 
   public init() {}
 
-  /// Stripe retries an unpaid invoice even if the subscription is set to end.
-  public var mayCharge: Bool { !isEnding || !isPaid }
+  var isPaid: Bool { status == .active || status == .trialing }
+  /// Whether it charges nothing unless somebody revives it.
+  var isDormant: Bool { status == .unpaid || status == .paused }
+
+  /// Stripe retries an open invoice even if the subscription is set to end.
+  public var mayCharge: Bool { !isDormant && (!isEnding || !isPaid) }
 
   /// Lets Marquee charge beside a subscription. A renewal that it has postponed is due again in a week.
   public static func ignore(_ id: String, in books: inout Books) {

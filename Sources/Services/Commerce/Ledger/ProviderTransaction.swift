@@ -38,9 +38,12 @@ public struct ProviderDispute: Sendable {
   /// All that it has cost so far, oldest first. A fee that was returned is negative.
   public var fees: [Fee]
   public var isFraud = false
+  /// Whether the bank is waiting for an answer, or weighing one, before it decides on a chargeback.
+  public var isOpenInquiry = false
   /// When it began, since 1970.
   public var milliseconds: Int64?
-  /// The card's fingerprint.
+  /// The provider's ID of the card, and its fingerprint.
+  public var cardID: String?
   public var fingerprint: String?
 
   public init(state: Payment.Dispute?, amount: Int64, fees: [Fee]) {

@@ -136,6 +136,7 @@ public struct Standing: StoredObject, Sendable {
   public var subscription: Subscription?
   public var instruction: RenewalInstruction?
   var withdrawal: Withdrawal?
+  public internal(set) var stall: RenewalStall?
   /// True if its card has had a trial on another account.
   public var isTrialDenied: Bool?
   /// The provider's own subscriptions that are known to be for other products.
@@ -204,6 +205,7 @@ public struct Standing: StoredObject, Sendable {
     member("ip_country", &ipCountry)
     member("instruction", &instruction)
     member("withdrawal", &withdrawal)
+    member("stall", &stall)
     member("is_trial_denied", &isTrialDenied)
     member("other_subscriptions", &otherSubscriptions)
     member("order", &order)

@@ -15,6 +15,7 @@ public enum Notice: Equatable, Sendable {
   case dispute(id: String)
   case fraudWarning(chargeID: String)
   case card(id: String, customer: String)
+  case mandate(id: String)
   /// A decision that Marquee has saved, and that its ledger may have lost since.
   case instruction(RenewalInstruction, account: UUID, customer: String)
   /// Nothing that billing has asked for, or cares for.
@@ -25,7 +26,8 @@ public enum Notice: Equatable, Sendable {
     "checkout.session.completed", "payment_intent.succeeded", "payment_intent.payment_failed", "charge.refunded",
     "charge.refund.updated", "charge.dispute.created", "charge.dispute.updated", "charge.dispute.closed",
     "charge.dispute.funds_reinstated", "radar.early_fraud_warning.created", "payment_method.detached",
-    "payment_method.updated", "payment_method.automatically_updated", "customer.updated",
+    "payment_method.updated", "payment_method.automatically_updated", "customer.updated", "customer.source.deleted",
+    "customer.source.updated", "mandate.updated",
   ]
 
   /// - Throws: 400 where it is no event.
@@ -50,6 +52,9 @@ public enum Notice: Equatable, Sendable {
     let customer = object["customer"]?.string ?? event["data"]?["previous_attributes"]?["customer"]?.string
     // Before API version 2024-10-28, card refunds have only the second kind of type.
     let isRefund = type.hasPrefix("refund.") || type.hasPrefix("charge.refund")
+    let isAboutCard =
+      (type.hasPrefix("payment_method.") && type != "payment_method.attached")
+      || ["customer.source.deleted", "customer.source.updated"].contains(type)
     if type.hasPrefix("charge.dispute.") {
       self = .dispute(id: id)
     } else if type == "payment_intent.succeeded", reference != nil {
@@ -62,8 +67,10 @@ public enum Notice: Equatable, Sendable {
       self = .fraudWarning(chargeID: chargeID)
     } else if type == "customer.updated", let saved = try? StripeCustomer(object).read().instructions.first {
       self = .instruction(saved.value, account: saved.key, customer: id)
-    } else if type.hasPrefix("payment_method."), type != "payment_method.attached", let customer {
+    } else if isAboutCard, let customer {
       self = .card(id: id, customer: customer)
+    } else if type == "mandate.updated", object["status"] == "inactive" {
+      self = .mandate(id: id)
     } else if ["payment_intent.", "checkout.session."].contains(where: type.hasPrefix),
       // The node that has created it is about to confirm it.
       type != "payment_intent.created",

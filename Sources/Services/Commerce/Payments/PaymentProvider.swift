@@ -39,6 +39,7 @@ public struct Dispute: Sendable {
   /// Nil where the payment is not one of ours.
   public var reference: Reference?
   public var paymentID: String
+  public var customerID: String?
   public var details: ProviderDispute
 }
 

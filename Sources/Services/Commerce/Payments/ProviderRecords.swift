@@ -11,7 +11,12 @@ public enum ProviderFeed: String, CaseIterable, Sendable {
 }
 
 public struct FeedPage {
-  public var notices: [Notice] = []
+  public struct Item {
+    public let id: String
+    public let notice: Notice
+  }
+
+  public var items: [Item] = []
   /// When its newest item was created, by the provider's clock.
   public var newestSeconds: Int64 = 0
   /// Nil on the last page.
@@ -27,8 +32,10 @@ public protocol ProviderRecords {
   func customer(_ id: String) async throws(ProviderFailure) -> ProviderCustomer?
   /// The newest one that Marquee can charge.
   func newestCard(of customer: String) async throws(ProviderFailure) -> Card?
-  /// Nil if it belongs to no customer any more.
-  func card(_ id: String) async throws(ProviderFailure) -> Card?
+  /// Nil if it no longer belongs to the customer.
+  func card(_ id: String, of customer: String) async throws(ProviderFailure) -> Card?
+  /// Nil unless it is a debit's mandate, and has ended.
+  func endedMandate(_ id: String) async throws(ProviderFailure) -> (cardID: String, customer: String)?
   /// Marquee's charges of a customer: the recent ones, and all that have a higher payment number.
   func charges(of customer: String, after number: Int64) async throws(ProviderFailure) -> [ProviderTransaction]
   /// Nil if Marquee did not make it.
@@ -36,6 +43,10 @@ public protocol ProviderRecords {
   /// Oldest first.
   func refunds(ofCharge id: String, _ reference: Reference) async throws(ProviderFailure) -> [ProviderTransaction]
   func dispute(ofCharge id: String) async throws(ProviderFailure) -> ProviderDispute?
+  /// The disputes of those among a customer's last 100 charges that Marquee did not make.
+  func earlierDisputes(of customer: String) async throws(ProviderFailure) -> [ProviderDispute]
+  /// Reads one item of a list again.
+  func notice(_ id: String, in feed: ProviderFeed) async throws(ProviderFailure) -> Notice
   /// Newest first.
   func page(of feed: ProviderFeed, sinceSeconds: Int64, after cursor: String?) async throws(ProviderFailure) -> FeedPage
   func save(_ instruction: RenewalInstruction, of account: UUID, customer: String) async throws(ProviderFailure)

@@ -9,6 +9,9 @@ extension Stripe {
     "authentication_required", "card_decline_rate_limit_exceeded", "card_declined", "expired_card",
     "payment_intent_authentication_failure", "payment_intent_payment_attempt_failed",
     "payment_method_provider_decline", "account_closed", "debit_not_authorized", "insufficient_funds", "no_account",
+    "authorization_revoked", "bank_account_restricted", "branch_does_not_exist", "debit_authorization_not_match",
+    "debit_disputed", "generic_could_not_process", "incorrect_account_holder_name", "invalid_account_number",
+    "recipient_deceased", "refer_to_customer",
   ]
   /// A `card_error` that is the company's fault: it uses a test key with real cards.
   private static let wrongMode = "test_mode_live_card"

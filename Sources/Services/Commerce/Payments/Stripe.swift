@@ -133,7 +133,17 @@ public final class Stripe: PaymentProvider {
     {
       return Outcome(.failed, id: nil, failure: FailureCode.cardRemoved)
     }
-    return Self.failure(error, id: nil)
+    return await failure(error, of: payment, id: nil, customer: customer)
+  }
+
+  /// Stripe words the refusal of a removed card in several ways, without a code. So after an unknown error, it is asked
+  /// whether the customer still has the card.
+  private func failure(_ error: JSON, of payment: Payment, id: String?, customer: String?) async -> Outcome {
+    let outcome = Self.failure(error, id: id)
+    guard outcome.failure == FailureCode.providerError, let customer,
+      (try? await reader.isDetached(payment.cardID, from: customer)) == true
+    else { return outcome }
+    return Outcome(.failed, id: id, failure: FailureCode.cardRemoved)
   }
 
   public func resume(_ payment: Payment, id: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome {
@@ -155,9 +165,11 @@ public final class Stripe: PaymentProvider {
     let outcome = try await cancel(payment: id)
     guard outcome.state == .failed else { return outcome }
     // An inactive or missing mandate is for the customer to replace, whatever Stripe calls the error.
-    let isAboutMandate = error["message"]?.string?.lowercased().contains("mandate") == true
-    return isAboutMandate
-      ? Outcome(.failed, id: id, failure: FailureCode.needsAuthentication) : Self.failure(error, id: id)
+    if error["message"]?.string?.lowercased().contains("mandate") == true {
+      let code = payment.method == .sepaDebit ? FailureCode.noDebitMandate : FailureCode.needsAuthentication
+      return Outcome(.failed, id: id, failure: code)
+    }
+    return await failure(error, of: payment, id: id, customer: intent["customer"]?.string)
   }
 
   public func cancel(payment id: String) async throws(ProviderFailure) -> Outcome {
@@ -252,10 +264,11 @@ public final class Stripe: PaymentProvider {
     let intent = dispute["payment_intent"]
     return Dispute(
       reference: Reference(intent?["metadata"]?["reference"]?.string), paymentID: intent?["id"]?.string ?? "",
-      details: try Self.details(ofDispute: dispute))
+      customerID: dispute["charge"]?["customer"]?.string,
+      details: try Self.details(ofDispute: dispute, of: dispute["charge"]))
   }
 
-  static func details(ofDispute dispute: JSON) throws(ProviderFailure) -> ProviderDispute {
+  static func details(ofDispute dispute: JSON, of charge: JSON?) throws(ProviderFailure) -> ProviderDispute {
     let states: [String: Payment.Dispute] = [
       "needs_response": .open, "under_review": .open, "won": .won, "lost": .lost,
     ]
@@ -265,7 +278,10 @@ public final class Stripe: PaymentProvider {
       fees: (dispute["balance_transactions"]?.array ?? []).compactMap(fee))
     details.isFraud = ["fraudulent", "unrecognized", "debit_not_authorized"].contains(dispute["reason"]?.string)
     details.milliseconds = (try? dispute.seconds("created")).map { $0 * 1000 }
-    details.fingerprint = dispute["charge"]?["payment_method_details"]?["card"]?["fingerprint"]?.string
+    details.isOpenInquiry = ["warning_needs_response", "warning_under_review"].contains(dispute["status"]?.string)
+    details.cardID = charge?["payment_method"]?.string ?? charge?["source"]?["id"]?.string
+    let method = charge?["payment_method_details"]
+    details.fingerprint = (method?["card"] ?? method?["sepa_debit"])?["fingerprint"]?.string
     return details
   }
 

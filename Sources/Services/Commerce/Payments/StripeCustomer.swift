@@ -34,8 +34,8 @@ struct StripeCustomer {
     let line = item["items"]?["data"]?[0] ?? .null
     let price = line["price"] ?? .null
     subscription.id = try item.text("id")
-    subscription.isTrial = item["status"] == "trialing"
-    subscription.isPaid = subscription.isTrial || item["status"] == "active"
+    // A status that Stripe adds later may charge, and proves no payment.
+    subscription.status = ProviderSubscription.Status(rawValue: item["status"]?.string ?? "") ?? .pastDue
     // Newer versions of the API have it on the item.
     subscription.periodEndSeconds = try (item.has("current_period_end") ? item : line).seconds("current_period_end")
     subscription.isEnding =

@@ -28,7 +28,11 @@ struct StripeRecords: ProviderRecords {
       found["deleted"] != true
     else { return nil }
     var customer = try StripeCustomer(found).read()
-    if customer.card == nil, let source = found["default_source"]?.string { customer.card = try await card(source) }
+    if customer.card == nil, let source = found["default_source"]?.string {
+      // Stripe refuses to return some kinds of legacy source as a payment method. Marquee cannot charge those.
+      let method = try await method(source)
+      if method["customer"]?.string == id { customer.card = try Stripe.card(ofMethod: method) }
+    }
     return customer
   }
 
@@ -39,9 +43,37 @@ struct StripeRecords: ProviderRecords {
     return nil
   }
 
-  func card(_ id: String) async throws(ProviderFailure) -> Card? {
-    let method = try await object("payment_methods/\(id.percentEncoded)")
-    return method?["customer"]?.string == nil ? nil : try Stripe.card(ofMethod: method)
+  func card(_ id: String, of customer: String) async throws(ProviderFailure) -> Card? {
+    let answer = try await method(id)
+    // The refusal to return a detached legacy source has no code.
+    if let error = answer["error"], error["code"] != "resource_missing", try await isDetached(id, from: customer) {
+      return nil
+    }
+    let method = try existing(answer)
+    return method?["customer"]?.string == customer ? try Stripe.card(ofMethod: method) : nil
+  }
+
+  /// True only if Stripe lists all that the customer has, and this is not among it.
+  func isDetached(_ id: String, from customer: String) async throws(ProviderFailure) -> Bool {
+    for kind in id.hasPrefix("pm_") ? ["payment_methods"] : ["payment_methods", "sources"] {
+      let list = try await ask(.get, "customers/\(customer.percentEncoded)/\(kind)", [("limit", "100")])
+      guard let items = list["data"]?.array, list["has_more"] != true else { return false }
+      if items.contains(where: { $0["id"]?.string == id }) { return false }
+    }
+    return true
+  }
+
+  func endedMandate(_ id: String) async throws(ProviderFailure) -> (cardID: String, customer: String)? {
+    guard let mandate = try await object("mandates/\(id.percentEncoded)", [("expand[]", "payment_method")]),
+      mandate["status"] == "inactive", let method = mandate["payment_method"], method["type"] == "sepa_debit",
+      let customer = method["customer"]?.string
+    else { return nil }
+    return (try method.text("id"), customer)
+  }
+
+  /// The payment method, or Stripe's refusal.
+  private func method(_ id: String) async throws(ProviderFailure) -> JSON {
+    try await ask(.get, "payment_methods/\(id.percentEncoded)", [], bearing: [400, 404])
   }
 
   func save(_ instruction: RenewalInstruction, of account: UUID, customer: String) async throws(ProviderFailure) {
@@ -78,7 +110,19 @@ struct StripeRecords: ProviderRecords {
     // The ledger holds one dispute for each payment, the first.
     let fields = [("payment_intent", id), ("expand[]", "data.charge")]
     guard let first = try await page("disputes", fields).items.last else { return nil }
-    return try Stripe.details(ofDispute: first)
+    return try Stripe.details(ofDispute: first, of: first["charge"])
+  }
+
+  /// Charges, because older ones have no PaymentIntent.
+  func earlierDisputes(of customer: String) async throws(ProviderFailure) -> [ProviderDispute] {
+    var disputes: [ProviderDispute] = []
+    for charge in try await page("charges", [("customer", customer)]).items
+    where charge["disputed"] == true && Reference(charge["metadata"]?["reference"]?.string) == nil {
+      for dispute in try await page("disputes", [("charge", charge.text("id"))]).items {
+        disputes.append(try Stripe.details(ofDispute: dispute, of: charge))
+      }
+    }
+    return disputes
   }
 
   func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {
@@ -91,17 +135,25 @@ struct StripeRecords: ProviderRecords {
     var filter = [("created[gte]", "\(sinceSeconds)")]
     if feed == .events { filter += Notice.eventTypes.map { ("types[]", $0) } }
     if feed == .refunds || feed == .disputes { filter.append(("expand[]", "data.payment_intent")) }
-    let found = try await page(feed == .charges ? "payment_intents" : feed.rawValue, filter, after: cursor)
-    let notices = found.items.map { item -> Notice in
-      if feed == .events { return Notice(event: item) }
-      if feed == .charges { return item["status"] == "succeeded" ? Notice(paid: item) : .other }
-      guard let intent = item["payment_intent"], Reference(intent["metadata"]?["reference"]?.string) != nil else {
-        return .other
-      }
-      return feed == .refunds ? .refunded(chargeID: intent["id"]?.string ?? "") : .dispute(id: item["id"]?.string ?? "")
-    }
+    let found = try await page(feed.path, filter, after: cursor)
+    let items = found.items.map { FeedPage.Item(id: $0["id"]?.string ?? "", notice: Self.notice($0, in: feed)) }
     let newest = found.items.compactMap { try? $0.seconds("created") }.max()
-    return FeedPage(notices: notices, newestSeconds: newest ?? 0, next: found.next)
+    return FeedPage(items: items, newestSeconds: newest ?? 0, next: found.next)
+  }
+
+  func notice(_ id: String, in feed: ProviderFeed) async throws(ProviderFailure) -> Notice {
+    let details: Fields = feed == .refunds || feed == .disputes ? [("expand[]", "payment_intent")] : []
+    return Self.notice(try await ask(.get, "\(feed.path)/\(id.percentEncoded)", details), in: feed)
+  }
+
+  private static func notice(_ item: JSON, in feed: ProviderFeed) -> Notice {
+    if feed == .events { return Notice(event: item) }
+    if feed == .charges { return item["status"] == "succeeded" ? Notice(paid: item) : .other }
+    // Disputes of other charges are read before each charge of their customer.
+    guard let intent = item["payment_intent"], Reference(intent["metadata"]?["reference"]?.string) != nil else {
+      return .other
+    }
+    return feed == .refunds ? .refunded(chargeID: intent["id"]?.string ?? "") : .dispute(id: item["id"]?.string ?? "")
   }
 
   /// - Parameter payment: makes a refund without a reference count as that payment's.
@@ -181,4 +233,8 @@ struct StripeRecords: ProviderRecords {
     if error["code"] == "resource_missing", !Stripe.existsInLiveMode(error) { return nil }
     throw ProviderFailure(Stripe.describe(error))
   }
+}
+
+extension ProviderFeed {
+  fileprivate var path: String { self == .charges ? "payment_intents" : rawValue }
 }

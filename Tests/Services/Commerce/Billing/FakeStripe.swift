@@ -33,6 +33,8 @@ final class FakeStripe: Fetch, FetchTransfer {
   private let loop: TestLoop
   private var cache: [String: (form: String, answer: Answer, seconds: Int64)] = [:]
   private var made = 0
+  /// The cards that customers have entered.
+  private var entered: [String] = []
   private var refundObjects: [JSON] = []
   /// By series, the last invoice number.
   private var invoiceNumbers: [String: String] = [:]
@@ -111,9 +113,10 @@ final class FakeStripe: Fetch, FetchTransfer {
         ?? .error(404, "invalid_request_error", "resource_missing")
     case "POST customers/ID": return Answer(body: .object([]))
     case "GET customers/ID/payment_methods":
-      return Answer(body: .object(["data": .array([method("pm_newest"), method("pm_default")])]))
+      return Answer(body: .object(["data": .array((["pm_newest", "pm_default"] + entered).map(method))]))
     case "POST checkout/sessions": return Answer(body: .object(["id": .string("cs_\(made)"), "url": "https://page"]))
     case "GET checkout/sessions/ID":
+      entered.append("pm_\(number)")
       let setup = JSON.object(["payment_method": method("pm_\(number)")])
       return Answer(body: .object(["status": "complete", "setup_intent": setup]))
     case "POST payment_intents":
@@ -128,7 +131,7 @@ final class FakeStripe: Fetch, FetchTransfer {
     case "GET payment_intents" where fields["customer"] == nil: return page(of: intents.indices.map(intent), fields)
     case "GET refunds" where fields["payment_intent"] == nil: return page(of: refundObjects, fields)
     case "GET payment_intents": return Answer(body: .object(["data": .array(intents.indices.reversed().map(intent))]))
-    case "GET refunds": return Answer(body: .object(["data": .array([])]))
+    case "GET refunds", "GET charges": return Answer(body: .object(["data": .array([])]))
     case "POST refunds":
       guard fields["amount"] != "13" else { return .invalid("balance_insufficient") }
       refunds.append(Int64(fields["amount"] ?? "") ?? 0)

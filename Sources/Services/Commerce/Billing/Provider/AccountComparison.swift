@@ -12,7 +12,7 @@ struct AccountComparison {
   var records: (any ProviderRecords)?
   let differences: DifferenceTable
 
-  /// It takes two requests if nothing differs.
+  /// It takes two requests if nothing differs, and a third for a customer who may have other charges.
   func compare(_ record: inout BillingRecord, customerID: String) async throws -> ProviderCustomer? {
     guard let records else { return nil }
     let id = record.id
@@ -28,13 +28,27 @@ struct AccountComparison {
       try await store.change(&record) { $0.books.refreshCard(card.id, to: card) }
     }
     if count == 0, record.books.standing.isCardAtProvider == true, let imported = record.books.standing.card,
-      imported.id != customer?.card?.id, try await records.card(imported.id) == nil
+      imported.id != customer?.card?.id, try await records.card(imported.id, of: customerID) == nil
     {
       // It was replaced since the import, so the customer's present one is looked up.
       try await store.change(&record) { if $0.books.standing.card == imported { $0.books.standing.card = nil } }
     }
+    if let customer, customer.account == nil || !customer.subscriptions.isEmpty {
+      try await compareEarlierDisputes(of: customerID, in: &record)
+    }
     try await raiseRivals(of: customer, record)
     return customer
+  }
+
+  func compareEarlierDisputes(of customerID: String, in record: inout BillingRecord) async throws {
+    guard let records, record.books.standing.card != nil else { return }
+    let disputes = EarlierDisputes(try await records.earlierDisputes(of: customerID))
+    // The difference comes first, since a card that was removed is not looked at again.
+    var preview = record.books
+    if let milliseconds = disputes.holdCard(in: &preview) {
+      try await differences.raise(.earlierDispute(of: customerID, record.id, milliseconds: milliseconds))
+    }
+    try await store.change(&record) { disputes.holdCard(in: &$0.books) }
   }
 
   func raiseRivals(of customer: ProviderCustomer?, _ record: BillingRecord) async throws {

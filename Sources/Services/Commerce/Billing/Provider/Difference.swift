@@ -3,6 +3,7 @@
 import Base
 import Crypto
 import Ledger
+import Payments
 import Web
 
 public struct Difference: APIObject {
@@ -13,6 +14,15 @@ public struct Difference: APIObject {
     case fullRefund = "full_refund"
     case fraudWarning = "fraud_warning"
     case stripeSubscription = "stripe_subscription"
+    case inquiry
+    case earlierDispute = "earlier_dispute"
+    case providerError = "provider_error"
+    case unreadEvent = "unread_event"
+
+    /// A node of an earlier release would take these for `unmatched`.
+    var gate: FeatureGate? {
+      [.inquiry, .earlierDispute, .providerError, .unreadEvent].contains(self) ? .stripeDifferences : nil
+    }
   }
 
   public static var blank: Self { Self() }
@@ -28,7 +38,7 @@ public struct Difference: APIObject {
     field("id", &id)
     field("kind", &kind, "With unmatched, the ledger and the provider disagree about money.")
     field("account", &account, "The account's user ID.")
-    field("provider_id", &providerID, "The provider's ID of the charge, refund or subscription.")
+    field("provider_id", &providerID, "The provider's ID of the charge, subscription or other object.")
     field("text", &text)
     field("remedy", &remedy)
     field("found_at_ms", &foundMilliseconds)
@@ -83,6 +93,40 @@ extension Difference {
       .fraudWarning, charge.account, charge.outcome.id,
       text: "The bank reports payment \(charge.payment) as likely fraud.",
       remedy: "Refund it and cancel the subscription, before it is disputed.")
+  }
+
+  static func inquiry(_ id: String, of account: UUID?) -> Difference {
+    Difference(
+      .inquiry, account, id, text: "A bank has opened an inquiry about a payment. It can become a chargeback.",
+      remedy: "Answer it at Stripe before its deadline, or refund the payment.")
+  }
+
+  static func earlierDispute(of customer: String, _ account: UUID, milliseconds: Int64) -> Difference {
+    Difference(
+      .earlierDispute, account, customer, occasion: "\(milliseconds)",
+      text: "The customer has disputed a charge that Marquee did not make, so their card is not charged without them.",
+      remedy: "See the dispute at Stripe. Cancel the subscription if the customer wanted to leave.")
+  }
+
+  static func stalled(_ stall: RenewalStall, of record: BillingRecord, why: String) -> Difference {
+    Difference(
+      .providerError, record.id, record.books.standing.customerID, occasion: "\(stall.dueDay)",
+      text: "Errors keep the renewal of \(stall.dueDay) from being paid. The last was: \(why)",
+      remedy: "Fix the cause at Stripe, or ask the customer for another card. If it is still unpaid on"
+        + " \(stall.pauseDay), the subscription is paused.")
+  }
+
+  static func unread(_ id: String, in feed: ProviderFeed, why: String) -> Difference {
+    Difference(
+      .unreadEvent, nil, "\(feed.rawValue)/\(id)", text: "The comparison could not apply this change: \(why)",
+      remedy:
+        "It is retried, and this closes once it succeeds. Otherwise look it up at Stripe, and correct the account.")
+  }
+
+  /// The ID of the item that `unread` was made for, if it is in this list.
+  func unreadID(in feed: ProviderFeed) -> String? {
+    let parts = (providerID ?? "").split(separator: "/").map(String.init)
+    return kind == .unreadEvent && parts.first == feed.rawValue ? parts.last : nil
   }
 
   static func rival(_ subscription: ProviderSubscription, of account: UUID) -> Difference {

@@ -19,13 +19,18 @@ struct DifferenceTable {
 
   let session: StrongSession
   let clock: any Clock
+  let level: () -> FeatureLevel
 
   private static func key(_ difference: Difference) -> [CQLValue] {
     let urgency: Int = [.unmatched: 0, .country: 2][difference.kind] ?? 1
     return [.int(urgency), .uuid(difference.account ?? .blank), .text(difference.id)]
   }
 
+  /// Whether every node can read this kind. Others are not raised.
+  func accepts(_ kind: Difference.Kind) -> Bool { kind.gate.map(level().allows) ?? true }
+
   func raise(_ difference: Difference) async throws {
+    guard accepts(difference.kind) else { return }
     let resolved = SimpleStatement("SELECT id FROM \(Self.name) WHERE scope = ?", [.text(difference.id)])
     guard let rows = try await session.readCommittedIfCreated(resolved), rows.first == nil else { return }
     var dated = difference
@@ -41,6 +46,11 @@ struct DifferenceTable {
 
   func resolve(_ difference: Difference) async throws {
     _ = try await session.settle(Self.insert, [.text(difference.id)] + Self.key(.blank) + [.text("")])
+    try await withdraw(difference)
+  }
+
+  /// Closes one whose cause has gone. It can be raised again.
+  func withdraw(_ difference: Difference) async throws {
     _ = try await session.settle(
       "DELETE FROM \(Self.name) WHERE scope = 'open' AND urgency = ? AND user_id = ? AND id = ? IF EXISTS",
       Self.key(difference))

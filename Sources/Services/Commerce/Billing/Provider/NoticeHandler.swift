@@ -29,6 +29,7 @@ struct NoticeHandler {
     case .refunded(let id): return try await takeRefunds(ofCharge: id)
     case .dispute(let id): return try await take(dispute: id)
     case .card(let id, let customer): return try await take(card: id, of: customer)
+    case .mandate(let id): return try await take(mandate: id)
     case .instruction(let instruction, let account, let customer):
       var record = try await store.read(account)
       guard record.books.standing.customerID == customer, instruction.isNewer(than: record.books) else {
@@ -108,20 +109,43 @@ struct NoticeHandler {
 
   private func take(dispute id: String) async throws -> WebhookOutcome {
     let dispute = try await provider.dispute(id)
-    guard let reference = dispute.reference, dispute.details.state != nil else { return .ignored }
+    if dispute.details.isOpenInquiry {
+      var owner = dispute.reference?.account
+      if owner == nil, let customer = dispute.customerID { owner = try await account(of: customer) }
+      try await comparison.differences.raise(.inquiry(id, of: owner))
+      return .applied
+    }
+    guard dispute.details.state != nil else { return .ignored }
+    guard let reference = dispute.reference else {
+      guard let customer = dispute.customerID, let account = try await account(of: customer) else { return .ignored }
+      return try await update(account) { try await comparison.compareEarlierDisputes(of: customer, in: &$0) }
+    }
     return try await update(charge: dispute.paymentID, reference) { record in
       try await store.change(&record) { $0.books.take(dispute.details, ofPayment: reference.payment) }
     }
   }
 
   private func take(card id: String, of customer: String) async throws -> WebhookOutcome {
-    guard let records = comparison.records else { return .ignored }
-    var account = try await records.customer(customer)?.account
-    if account == nil { account = try await records.charges(of: customer, after: .max).first?.account }
-    guard let account else { return .ignored }
-    let card = try await records.card(id)
+    guard let account = try await account(of: customer) else { return .ignored }
+    let card = try await comparison.records?.card(id, of: customer)
     return try await update(account) { record in
       try await store.change(&record) { $0.books.refreshCard(id, to: card) }
     }
+  }
+
+  private func take(mandate id: String) async throws -> WebhookOutcome {
+    guard let ended = try await comparison.records?.endedMandate(id),
+      let account = try await account(of: ended.customer)
+    else { return .ignored }
+    return try await update(account) { record in
+      try await store.change(&record) { $0.books.endMandate(ofCard: ended.cardID) }
+    }
+  }
+
+  /// Nil for an imported customer whom Marquee has not charged yet. They are compared before their first charge.
+  private func account(of customer: String) async throws -> UUID? {
+    guard let records = comparison.records else { return nil }
+    if let account = try await records.customer(customer)?.account { return account }
+    return try await records.charges(of: customer, after: .max).first?.account
   }
 }

@@ -1,5 +1,6 @@
 // Reads the payment provider's lists from where it last stopped, and so finds what webhooks have missed. Without news
-// a list takes one request, however many customers there are.
+// a list takes one request, however many customers there are. An item that fails is set aside as a difference, and
+// is retried in each pass until it succeeds or staff resolve it.
 
 import Base
 import Ledger
@@ -50,6 +51,7 @@ final class ProviderComparison {
   }
 
   private var store: BillingStore { handler.processor.store }
+  private var differences: DifferenceTable { handler.comparison.differences }
   private var checkpoints: Checkpoints { Checkpoints(session: store.strong) }
   private var records: (any ProviderRecords)? {
     store.level.allows(.providerComparison) ? handler.comparison.records : nil
@@ -80,7 +82,7 @@ final class ProviderComparison {
         status.error = nil
         await round.each(ProviderFeed.allCases) { feed in
           do { try await compare(feed, records, isRequested: isRequested) } catch {
-            status.error = (error as? ProviderFailure)?.description ?? Problem(error).title
+            status.error = Self.describe(error)
             if !store.restores.lastState.isPaused { throw error }
           }
         }
@@ -93,7 +95,7 @@ final class ProviderComparison {
   func refreshStatus(maxAge: Duration = .zero) async throws {
     let session = store.strong.sharing(maxAge: maxAge)
     status.hasProvider = handler.comparison.records != nil
-    status.differences = try await DifferenceTable(session: session, clock: clock).open()
+    status.differences = try await DifferenceTable(session: session, clock: clock, level: differences.level).open()
     guard records != nil else { return }
     let events: Position? = try await Checkpoints(session: session).read(ProviderFeed.events.rawValue)
     status.comparedSeconds = events?.comparedSeconds
@@ -102,12 +104,10 @@ final class ProviderComparison {
   private func compare(_ feed: ProviderFeed, _ records: any ProviderRecords, isRequested: Bool) async throws {
     try await store.restores.state().requireRunning()
     guard var position = try await start(of: feed, isRequested: isRequested) else { return }
+    let unread = try await differences.open().filter { $0.unreadID(in: feed) != nil }
     repeat {
       let page = try await records.page(of: feed, sinceSeconds: position.sinceSeconds, after: position.cursor)
-      for notice in page.notices.reversed() {
-        try Task.checkCancellation()
-        _ = try await handler.take(notice)
-      }
+      for item in page.items.reversed() { try await take(item, of: feed) }
       // By the provider's clock, so that a wrong one here skips nothing.
       let reached = min(page.newestSeconds + 1, position.beganSeconds - Self.lagSeconds)
       position.nextSeconds = max(position.nextSeconds, reached)
@@ -118,6 +118,30 @@ final class ProviderComparison {
       }
       try await checkpoints.write(position, as: feed.rawValue)
     } while position.cursor != nil
+    for difference in unread { try await retry(difference, of: feed, records) }
+  }
+
+  private func take(_ item: FeedPage.Item, of feed: ProviderFeed) async throws {
+    try Task.checkCancellation()
+    do { _ = try await handler.take(item.notice) } catch {
+      try Task.checkCancellation()
+      // The position must not pass an item that leaves no trace.
+      guard differences.accepts(.unreadEvent) else { throw error }
+      try await differences.raise(.unread(item.id, in: feed, why: Self.describe(error)))
+    }
+  }
+
+  /// After another failure, the difference stays open.
+  private func retry(_ difference: Difference, of feed: ProviderFeed, _ records: any ProviderRecords) async throws {
+    try Task.checkCancellation()
+    guard let id = difference.unreadID(in: feed), let notice = try? await records.notice(id, in: feed),
+      (try? await handler.take(notice)) != nil
+    else { return }
+    try await differences.withdraw(difference)
+  }
+
+  private static func describe(_ error: any Error) -> String {
+    (error as? ProviderFailure)?.description ?? Problem(error).title
   }
 
   /// Nil if the list is not due.

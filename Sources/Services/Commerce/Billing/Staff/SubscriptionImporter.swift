@@ -77,7 +77,7 @@ struct SubscriptionImporter {
       try await processor.comparison.differences.raise(.rival(unpaid, of: record.id))
     }
     // Last: until it is stopped, Marquee holds its own charges back.
-    if let id = terms.subscriptionToStop {
+    if let id = terms.subscriptionToStop ?? terms.lapsedSubscriptionToStop {
       do { try await records?.takeOver(subscription: id) } catch { throw problem(error, record.id) }
     }
     return result
