@@ -24,7 +24,7 @@ CALLS = {
     "POST customers", "DELETE customers/ID", "POST checkout/sessions", "GET checkout/sessions/ID", "POST payment_intents", "GET payment_intents",
     "GET payment_intents/ID", "POST payment_intents/ID/confirm", "POST payment_intents/ID/cancel", "GET refunds", "POST refunds", "GET disputes/ID",
     "GET customers/ID", "POST customers/ID", "GET customers/ID/payment_methods", "GET payment_methods/ID", "POST subscriptions/ID", "GET events",
-    "GET disputes", "GET customers",
+    "GET disputes", "GET customers", "GET charges",
 }
 
 
