@@ -8,6 +8,12 @@ public struct ChargeHistory {
     public var amount: Int64 = 0
     public var isCustomerPresent = false
     public var isMethodDisputed = false
+    /// The same, for a charge from before the move.
+    public var isDisputeEarlier = false
+    /// Whether the bank has refused a debit of this account, for another reason than a lack of funds.
+    public var isDebitRefused = false
+    /// Whether the provider is still trying to collect an invoice of its own subscription.
+    public var isProviderCollecting = false
     /// Empty for an upgrade.
     public var plan = ""
     public var period: Range<Int64> = 0..<0
@@ -64,6 +70,7 @@ public struct ChargeHistory {
     var rules: [(isBroken: Bool, text: String)] = []
     let from = charge.period.lowerBound
     if !charge.period.isEmpty { rules.append((from < paidUntil, "is a double charge")) }
+    rules.append((charge.isProviderCollecting, "is beside an invoice that Stripe still collects"))
     if charge.isCustomerPresent {
       rules.append((charge.amount > shownTotal + Self.maxCarried, "is more than was shown"))
     } else {
@@ -79,6 +86,8 @@ public struct ChargeHistory {
         (charge.amount > ceiling + Self.maxCarried, "is unannounced: the customer expects \(ceiling)"),
         (needsReminder && !own.contains { $0.day >= from - 45 }, "had no reminder"),
         (charge.isMethodDisputed, "is made to a disputed card"),
+        (charge.isDisputeEarlier, "is made to a card whose charge from before the move was disputed"),
+        (charge.isDebitRefused, "repeats a debit that the bank has refused"),
       ]
     }
     if succeeds, !charge.period.isEmpty { paidUntil = charge.period.upperBound }

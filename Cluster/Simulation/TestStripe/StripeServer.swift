@@ -52,8 +52,9 @@ public final class StripeServer: Fetch, FetchTransfer {
     requestCount += 1
     let fault = fault()
     let answer = fault == .requestLost ? .null : answer(to: request)
+    let errorStatus = answer["error"]?["code"] == "unlisted_conflict" ? 409 : 400
     let response = FetchResponse(
-      status: answer["error"] == nil ? 200 : 400, headers: [], body: answer.utf8, bodyBytes: 0)
+      status: answer["error"] == nil ? 200 : errorStatus, headers: [], body: answer.utf8, bodyBytes: 0)
     later { completion(fault == nil ? .success(response) : .failure(.timedOut)) }
     return self
   }
@@ -71,7 +72,10 @@ public final class StripeServer: Fetch, FetchTransfer {
       method: request.method, path: Self.split(target[0], at: "/").dropFirst(3).filter { $0 != "checkout" },
       pairs: pairs.map { ($0[0], $0[1]) })
     let answer = call.values("expand[]").reduce(perform(call)) { expanded($0, Self.split($1, at: ".")[...]) }
-    if let key { answers[key] = Remembered(form: form, answer: answer, seconds: account.seconds()) }
+    // Stripe keeps no answer of a request that it has not begun to carry out.
+    if let key, answer["error"]?["code"] != "unlisted_conflict" {
+      answers[key] = Remembered(form: form, answer: answer, seconds: account.seconds())
+    }
     return answer
   }
 
@@ -114,11 +118,20 @@ public final class StripeServer: Fetch, FetchTransfer {
       return call.method == .post ? create(kind, call) : list(kind, call["customer"], call)
     }
     guard let object = account[.string(call.path[1])] else { return refusal("resource_missing") }
+    if account.unknownErrors[object.id] == .onRead { return refusal("unlisted", "The customer is under review.") }
+    if object.isLegacySource, let refusal = refusal(ofMethod: object.link) { return refusal }
     switch call.path.dropFirst(2).first {
-    case "payment_methods": return list("payment_method", object.link, call)
+    case "payment_methods", "sources":
+      let own = account.all("payment_method", of: object.link)
+      let listed = own.filter { $0.isLegacySource == (call.path[2] == "sources") }
+      return .object(["data": .array(listed.reversed().map(\.json))])
     case "confirm":
+      if unknownError(of: object["customer"]) == .onConfirmation { return refusal("unlisted_conflict") }
       guard object["status"] == "requires_confirmation" else { return refusal("payment_intent_unexpected_state") }
       if let refusal = refusal(ofMethod: object["payment_method"]) { return refusal }
+      if account.all("mandate").contains(where: { $0["payment_method"] == object["payment_method"] }) {
+        return refusal("", "This PaymentIntent requires a mandate, but no existing mandate was found.")
+      }
       object["off_session"] = .bool(call["off_session"] == "true")
       account.confirm(object)
       if object["status"] == "requires_payment_method" { return .object(["error": object["last_payment_error"]]) }
@@ -138,7 +151,14 @@ public final class StripeServer: Fetch, FetchTransfer {
   }
 
   private func refusal(ofMethod id: JSON) -> JSON? {
-    account[id]?["customer"] == .null ? refusal("", "The PaymentMethod was detached from a Customer.") : nil
+    guard let method = account[id], method["customer"] == .null else { return nil }
+    return method.isLegacySource
+      ? refusal("", "A source must be attached to a customer to be used as a `payment_method`.")
+      : refusal("", "The PaymentMethod was detached from a Customer.")
+  }
+
+  private func unknownError(of customer: JSON) -> StripeAccount.UnknownError? {
+    account.unknownErrors[customer.string ?? ""]
   }
 
   private func create(_ kind: String, _ call: Call) -> JSON {
@@ -155,6 +175,7 @@ public final class StripeServer: Fetch, FetchTransfer {
       return refusal(charge["amount"] == charge["amount_refunded"] ? "charge_already_refunded" : "amount_too_large")
     } else if kind == "payment_intent" {
       if let refusal = refusal(ofMethod: call["payment_method"]) { return refusal }
+      if unknownError(of: call["customer"]) == .onCharge { return refusal("unlisted", "This cannot be done.") }
       let type = account[call["payment_method"]]?["type"].string ?? ""
       guard call.values("payment_method_types[]").contains(type) else { return refusal("payment_method_not_available") }
       fields["status"] = "requires_confirmation"
@@ -172,12 +193,14 @@ public final class StripeServer: Fetch, FetchTransfer {
     let since = max(call.number("created[gte]"), kind == "event" ? account.seconds() - 30 * 86_400 : 0)
     let types = call.values("types[]").map(JSON.string)
     let intent = call["payment_intent"]
+    let charge = call["charge"]
     let email = call["email"]
     let last = call["starting_after"]
     var rest = account.all(kind).reversed().prefix { $0.number("created") >= since }
     if last != .null { rest = rest.drop { $0.link != last }.dropFirst() }
     let found = rest.filter {
       (customer == .null || $0["customer"] == customer) && (intent == .null || $0["payment_intent"] == intent)
+        && (charge == .null || $0["charge"] == charge)
         && (types.isEmpty || types.contains($0["type"])) && (email == .null || $0["email"] == email)
     }
     let page = found.prefix(Int(call.number("limit")))

@@ -129,6 +129,12 @@ final class BillingSite {
     return dueMilliseconds.map { $0 <= loop.clock.wallMilliseconds } ?? true
   }
 
+  /// An account's row in the ledger.
+  func standing(of id: UUID) throws -> JSON {
+    let select = "SELECT body FROM marquee_strong.billing WHERE user_id = \(id) AND kind = 'account' AND n = 0"
+    return try store.rows(select).first.map { try JSON(parsing: $0) } ?? .null
+  }
+
   /// A day on which no other job has anything to do.
   func idle() throws {
     guard let job = services[0].jobs.first(where: { $0.name == "billing_pause" }) else { return }

@@ -12,12 +12,18 @@ final class PayingCustomer {
   let id: UUID
   let email: String
   var history = ChargeHistory()
+  var viewing = UnpaidViewing()
   /// The one that was imported.
   private(set) var stripeSubscription: StripeObject?
+  private var wasPaidUp = false
   private var cancellationPath: String?
   private unowned let run: StripeRun
 
   private var site: BillingSite { run.site }
+
+  /// The end of what Stripe's own subscription has billed.
+  var billedUntil: Int64 { wasPaidUp ? (stripeSubscription?.number("current_period_end") ?? 0) / 86_400 : 0 }
+  var isStripeCollecting: Bool { ["past_due", "incomplete"].contains(stripeSubscription?["status"].string) }
 
   init(number: Int, _ run: StripeRun) {
     self.run = run
@@ -27,26 +33,42 @@ final class PayingCustomer {
   }
 
   /// The file knows neither their price nor their interval. The operator imports it twice.
-  func moveIn() throws {
+  func moveIn(status: String) throws {
     let isYearly = run.random.oneIn(3)
     let amount: Int64 = run.pick(isYearly ? [4900, 6900] : [399, 699])
     let days = Int64(2 + run.random.below(isYearly ? 360 : 28))
     let subscription = site.stripe.addSubscription(
-      amount: amount, interval: isYearly ? "year" : "month", daysLeft: days, method: run.pick(Self.methods))
+      amount: amount, interval: isYearly ? "year" : "month", daysLeft: days, method: run.pick(Self.methods + ["source"])
+    )
+    subscription["status"] = .string(status)
     stripeSubscription = subscription
+    wasPaidUp = ["active", "trialing"].contains(status)
+    addPast(of: subscription)
+    run.note("\(email) moves in: \(status)")
     var row = ImportedSubscription()
     row.plan = "small"
     row.country = "DE"
     row.customerID = subscription["customer"].string
     row.options.stopsStripe = true
+    row.isEnding = !wasPaidUp
     for _ in 0..<2 {
       let prepared = try site.wait { try await self.site.services[0].seller.prepare(row, for: self.id) }
       try site.wait { try await prepared.apply() }
-      if prepared.nextCharge == nil { run.fail("the import ends the subscription of \(email)") }
+      if wasPaidUp, prepared.nextCharge == nil { run.fail("the import ends the subscription of \(email)") }
+      if !wasPaidUp, prepared.nextCharge != nil { run.fail("the import renews \(email), who is \(status)") }
     }
+    guard wasPaidUp else { return }
     history.chose(isYearly ? "yearly" : "small", price: amount, on: site.today, isCertain: true)
     // Somebody turns it on again in the dashboard.
     if run.random.oneIn(3) { subscription["cancel_at_period_end"] = false }
+  }
+
+  /// Charges by Stripe Billing, of which one may be disputed already.
+  private func addPast(of subscription: StripeObject) {
+    let charges = (0...run.random.below(3)).compactMap { _ in site.stripe.addCharge(for: subscription) }
+    guard run.random.oneIn(3) else { return }
+    let dispute = site.stripe.dispute(run.pick(charges), reason: run.pick(["fraudulent", "subscription_canceled"]))
+    if run.random.oneIn(2) { site.stripe.close(dispute, isWon: run.random.oneIn(2)) }
   }
 
   func read(_ letter: Letter) {
@@ -107,6 +129,10 @@ final class PayingCustomer {
     let answer = try ask("PUT", "/subscription", ["plan_id": .string(plan), "expected_total": offer["total"] ?? 0])
     guard answer.status < 300 else {
       history = before
+      let isBilled = ["active", "trialing"].contains(stripeSubscription?["status"].string) || isStripeCollecting
+      if answer.json["title"]?.string?.hasPrefix("Stripe still bills") == true, !isBilled {
+        run.fail("\(email) cannot subscribe, although Stripe bills nothing")
+      }
       return
     }
     if answer.status == 202 || answer.json["is_ending"] == false { history.cancelledDay = nil }

@@ -1,5 +1,6 @@
 // Two years of billing against a Stripe that acts by itself, with lost webhooks, restores and wrong clocks. Each charge
-// is checked as it reaches the bank (`ChargeHistory`). In the end each ledger must equal Stripe's records.
+// is checked as it reaches the bank (`ChargeHistory`), and each unpaid day of viewing is counted (`GracePeriod`).
+// In the end each ledger must equal Stripe's records.
 
 import Base
 import Billing
@@ -47,8 +48,9 @@ public final class StripeRun {
     site.server.fault = { [unowned self] in !isCalm && random.oneIn(40) ? pick([.requestLost, .answerLost]) : nil }
     do {
       try publishPrices(rise: 0)
-      customers = (0..<2).map { PayingCustomer(number: $0, self) }
-      try customers[0].moveIn()
+      customers = (0..<5).map { PayingCustomer(number: $0, self) }
+      try customers[0].moveIn(status: "active")
+      for customer in customers[1...2] { try customer.moveIn(status: pick(StripeAccount.subscriptionStatuses)) }
       for _ in 0..<Self.days where report.problems.isEmpty { try live() }
       if report.problems.isEmpty { try compareLedgers() }
     } catch { fail((error as? OperatorFailure)?.text ?? "\(error)") }
@@ -76,13 +78,14 @@ public final class StripeRun {
     isCalm = false
     passToNextEvening()
     for clock in site.clocks { clock.errorSeconds = Int64(random.below(40)) - 20 }
-    if random.oneIn(30) { actAtStripe() }
+    if random.oneIn(15) { actAtStripe() }
+    try changeUnknownErrors()
     if random.oneIn(120) { try workByWrongClocks() }
     let requests = stripe.all("payment_intent").count
     if site.isAnyAccountDue || !stripe.outbox.isEmpty { try work() } else { try site.idle() }
     var isBusy = stripe.all("payment_intent").count > requests
     if random.oneIn(120) { try publishPrices(rise: random.below(5)) }
-    if random.oneIn(20) {
+    if random.oneIn(10) {
       try pick(customers).act()
       isBusy = true
     }
@@ -93,6 +96,9 @@ public final class StripeRun {
     site.loop.pass(.seconds(60))
     if isBusy, site.isAnyAccountDue { try work() }
     if let copy, random.oneIn(15) { try goBack(to: copy) }
+    for customer in customers {
+      if let problem = try customer.viewing.check(customer.id, at: site) { fail("\(customer.email) \(problem)") }
+    }
   }
 
   /// All of a day's renewals are due by then.
@@ -128,7 +134,7 @@ public final class StripeRun {
 
   private func actAtStripe() {
     func recent(_ kind: String) -> StripeObject? { stripe.all(kind).isEmpty ? nil : pick(stripe.all(kind).suffix(5)) }
-    switch random.below(12) {
+    switch random.below(14) {
     case 0..<3:
       if let charge = recent("charge") { stripe.refund(pick([100, charge.number("amount")]), of: charge) }
     case 3, 4:
@@ -139,12 +145,30 @@ public final class StripeRun {
       stripe.close(open, isWon: random.oneIn(2))
     case 8, 9: if let method = recent("payment_method"), method["customer"] != .null { stripe.detach(method) }
     case 10: if let refund = recent("refund") { stripe.fail(refund) }
+    case 11:
+      guard let charge = recent("charge"), !stripe.all("dispute").contains(where: { $0["charge"] == charge.link })
+      else { return }
+      stripe.inquire(about: charge)
+    case 12: if let method = recent("payment_method"), method["type"] == "sepa_debit" { stripe.endMandate(of: method) }
     default: recent("subscription")?["cancel_at_period_end"] = true
     }
     if let event = stripe.outbox.last { note("at Stripe: \(event.text)") }
   }
 
   // MARK: Faults
+
+  /// For about two months, Stripe answers some calls about one customer with an error that Marquee does not know.
+  private func changeUnknownErrors() throws {
+    guard random.oneIn(stripe.unknownErrors.isEmpty ? 120 : 60) else { return }
+    guard stripe.unknownErrors.isEmpty, let id = try site.standing(of: pick(customers).id)["customer_id"]?.string else {
+      note("the unknown errors end")
+      stripe.unknownErrors = [:]
+      return
+    }
+    let error: StripeAccount.UnknownError = pick([.onCharge, .onConfirmation, .onRead])
+    note("unknown errors begin for \(id): \(error)")
+    stripe.unknownErrors[id] = error
+  }
 
   /// One clock or both are weeks ahead, or hours or weeks behind, and are then corrected.
   private func workByWrongClocks() throws {
@@ -161,10 +185,12 @@ public final class StripeRun {
   private func goBack(to copy: Copy) throws {
     // A decision reaches Stripe seconds after it is made, if Stripe is up.
     isCalm = true
+    stripe.unknownErrors = [:]
     for _ in 0..<2 { try work(afterSeconds: 2600) }
     try checkInvoiceNumbers()
     self.copy = nil
     copy.restore()
+    for customer in customers { customer.viewing.ledgerWentBack() }
     site.restart()
     let isBackup = random.oneIn(2)
     note(isBackup ? "the backup is restored" : "the disk copies are put back")
@@ -192,30 +218,43 @@ public final class StripeRun {
     charge.day = site.today
     charge.amount = intent.number("amount")
     charge.isCustomerPresent = intent["off_session"] != true
-    charge.isMethodDisputed = isMethodDisputed(of: intent)
+    let same = stripe.all("payment_intent").filter { $0["payment_method"] == intent["payment_method"] }
+    let disputed = disputed(among: same)
+    charge.isMethodDisputed = disputed.contains { self.customer(of: $0) != nil }
+    charge.isDisputeEarlier = disputed.contains { self.customer(of: $0) == nil }
+    charge.isProviderCollecting = customer.isStripeCollecting
+    let isDebit = stripe[intent["payment_method"]]?["type"] == "sepa_debit"
+    let decided = same.last {
+      $0["status"] == "succeeded" || ![nil, "insufficient_funds"].contains($0["last_payment_error"]["code"]?.string)
+    }
+    charge.isDebitRefused = isDebit && decided?["status"] == "requires_payment_method"
+    customer.viewing.bankWasAsked(on: site.today, isDebit: isDebit)
     if let period = try? JSON(parsing: intent["metadata"]["period"]?.string ?? "") {
       charge.plan = period["price"]?["plan_id"]?.string ?? ""
       let from = Self.day(period["from"])
       charge.period = from..<from + (charge.plan == "yearly" ? 365 : 28)
     }
-    let decline = random.oneIn(8) ? pick(["insufficient_funds", "insufficient_funds", "lost_card"]) : nil
+    let hardDecline = isDebit ? pick(StripeAccount.debitFailures) : "lost_card"
+    let decline = random.oneIn(8) ? pick(["insufficient_funds", "insufficient_funds", hardDecline]) : nil
     note("\(customer.email) is charged \(charge.amount): \(decline ?? "paid"), \(intent["metadata"].text)")
-    let billedUntil = (customer.stripeSubscription?.number("current_period_end") ?? 0) / 86_400
-    for problem in customer.history.check(charge, succeeds: decline == nil, billedUntil: billedUntil) {
+    for problem in customer.history.check(charge, succeeds: decline == nil, billedUntil: customer.billedUntil) {
       fail("\(customer.email): \(problem)")
     }
     return decline
   }
 
   /// Unless it was fraud, a dispute stops counting once it is won, or the customer pays with that method again.
-  private func isMethodDisputed(of intent: StripeObject) -> Bool {
-    let same = stripe.all("payment_intent").filter { $0["payment_method"] == intent["payment_method"] }
-    let consent = same.last { $0["off_session"] == false && $0["status"] == "succeeded" }?.number("created") ?? 0
-    return stripe.all("dispute").contains { dispute in
-      let counts =
-        dispute["reason"] == "fraudulent" || (dispute["status"] != "won" && dispute.number("created") > consent)
-      return counts && same.contains { $0.link == dispute["payment_intent"] }
+  /// - Parameter intents: those of one payment method.
+  private func disputed(among intents: [StripeObject]) -> [StripeObject] {
+    let consent = intents.last { $0["off_session"] == false && $0["status"] == "succeeded" }?.number("created") ?? 0
+    let counting = stripe.all("dispute").filter { dispute in
+      let isTaken = dispute["status"] == "needs_response" || dispute["status"] == "lost"
+      let isAfterConsent = dispute.number("created") > consent
+      // A customer may have paid with the method while the bank was still inquiring.
+      let isFraud = dispute["reason"] == "fraudulent" && (isAfterConsent || dispute["was_inquiry"] != true)
+      return isFraud || (isTaken && isAfterConsent)
     }
+    return intents.filter { intent in counting.contains { $0["payment_intent"] == intent.link } }
   }
 
   private func checkInvoiceNumbers() throws {
@@ -234,6 +273,7 @@ public final class StripeRun {
 
   private func compareLedgers() throws {
     isCalm = true
+    stripe.unknownErrors = [:]
     passToNextEvening()
     for _ in 0..<3 { try work(afterSeconds: 2600) }
     try site.audit().problems.forEach(fail)
