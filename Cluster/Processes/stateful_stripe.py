@@ -36,6 +36,14 @@ class Stripe:
             paid = [intent for intent in self._all("payment_intents") if intent["status"] == "succeeded"]
         return [intent["amount"] for intent in paid if intent["metadata"]["reference"].startswith(user_id)]
 
+    def add(self, kind: str, **fields: Any) -> Object:
+        """An object that Marquee did not make."""
+        with self._lock:
+            made = self._create(kind, {"customer": fields["customer"]} if "customer" in fields else {})
+            made |= fields
+            self._objects[made["id"]] = made
+            return made
+
     def forget_idempotency_keys(self) -> None:
         """As Stripe does after 24 hours."""
         with self._lock:
