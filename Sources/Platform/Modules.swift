@@ -75,7 +75,8 @@ struct Module {
       Module(EventService.self) { $0.events },
       Module(ViewingReportService.self) {
         ViewingReportService(
-          session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, events: $0.events,
+          session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, rule: $0.viewingRule,
+          events: $0.events,
           titles: $0.catalog, purgedTitles: $0.deletions.purgedTitles,
           featureLevel: { [host = $0.host] in host.featureLevel })
       },
@@ -256,9 +257,10 @@ final class Assembly {
   }()
 
   fileprivate var events: EventService { eventsAndFleet.events }
-  fileprivate lazy var playbackLog = PlaybackLog(
-    session: session, shelf: shelf, world: world, needsPlan: billing != nil || host.settings.withholdsPlans,
-    allowedVideoIDs: PlaybackDecision.allowedVideoIDs)
+  fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)
+  fileprivate lazy var viewingRule = ViewingRule(
+    session: session, shelf: shelf, clock: world.clock, needsPlan: billing != nil || host.settings.withholdsPlans,
+    grants: PlaybackDecision.grants)
 
   // MARK: Encoding and streaming
 
@@ -290,7 +292,8 @@ final class Assembly {
     weak var edges: FleetService?
     let events = EventService(
       session: session, shelf: shelf, secrets: host.secrets, world: world, cluster: CountingCluster(host),
-      titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false }, recorder: playbackLog)
+      titles: catalog, experiments: home, rule: viewingRule, isEdge: { edges?.hasEdge(named: $0) ?? false },
+      recorder: playbackLog)
     let fleet = FleetService(
       host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
     edges = fleet
@@ -313,9 +316,8 @@ final class Assembly {
       entropy: world.entropy)
     return PlaybackService(
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
-      downloads: downloads,
-      plays: events, events: events, seller: billing?.seller, withholdsPlans: host.settings.withholdsPlans,
-      edges: fleet, heldEncode: encoding.heldEncode,
+      downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
+      withholdsPlans: host.settings.withholdsPlans, edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,
       historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }

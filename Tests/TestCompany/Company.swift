@@ -74,6 +74,13 @@ public final class Company {
     shelf.set(title, as: id)
   }
 
+  /// For a service that sells no plans, and has granted nothing.
+  public var viewingRule: ViewingRule {
+    ViewingRule(session: session, shelf: shelf, clock: loop.clock, needsPlan: false) { userID in
+      TableRead("SELECT video_id FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)]) { _ in [] }
+    }
+  }
+
   /// Lets the services run their background jobs.
   public func pass(seconds: Int) {
     for _ in 0..<(4 * seconds) { loop.pass(.milliseconds(250)) }

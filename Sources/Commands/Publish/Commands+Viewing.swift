@@ -75,7 +75,8 @@ private enum ViewingText {
     let rows = zip(1...10, chart.top).map { rank, entry in
       ["\(rank)", TextTable.number(entry.plays), TextTable.number(entry.margin), entry.videoID, entry.title]
     }
-    return TextTable.text(["", "plays", "margin", "video_id", "title"], rows, orElse: "nothing was played recently")
+    return TextTable.text(
+      ["", "plays", "margin", "video_id", "title"], rows, orElse: "no title was watched by three accounts recently")
   }
 
   static func quality(_ answer: APIList<QualityTotals>, by group: String) -> String {

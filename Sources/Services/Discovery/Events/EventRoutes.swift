@@ -26,7 +26,8 @@ extension EventService: Service {
       Route(
         .get, "/charts/{region}", access: .operations, listener: .admin, operation: "chart",
         summary: "Lists the most played titles in a country or worldwide, with each count's margin of error.",
-        answers: [(200, "The titles, most played first.")], result: .response(ChartReport.self)
+        answers: [(200, "The titles that at least three accounts have watched, most played first.")],
+        result: .response(ChartReport.self)
       ) { request in
         let isKnown = [Chart.world, Chart.nowhere].contains(request.parameters["region"])
         let region = request.parameter("region")

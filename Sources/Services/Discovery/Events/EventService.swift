@@ -14,6 +14,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   private static let eventsPerSecond = 10
 
   private let experiments: any PlayCounter
+  private let rule: ViewingRule
   let recorder: (any PlaybackRecorder)?
   let popularity: Popularity
   let quality: Quality
@@ -35,9 +36,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   ///   - experiments: is told of each play too.
   public init(
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: CountingCluster,
-    titles: any TitleSource, experiments: any PlayCounter, isEdge: @escaping (String) -> Bool,
+    titles: any TitleSource, experiments: any PlayCounter, rule: ViewingRule, isEdge: @escaping (String) -> Bool,
     recorder: (any PlaybackRecorder)? = nil
   ) {
+    self.rule = rule
     self.recorder = recorder
     self.session = session
     self.shelf = shelf
@@ -73,12 +75,6 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
 
   /// Has a play counted for the charts; it may be told again.
   public func count(_ play: Play) async throws {
-    // What its viewer is not shown he has not played. The shelf may not have a new title yet.
-    if let number = shelf.number(of: play.videoID), shelf.slots[number].isListed,
-      !shelf.filter(for: play.viewer)(number)
-    {
-      return
-    }
     try await popularity.count(play)
     try await experiments.count(play)
   }
@@ -102,29 +98,25 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
         retryAfterSeconds: EventBatch.maxEvents / Self.eventsPerSecond)
     }
     let titleID = try await title(holding: batch.videoID)
-    batch.videoID = try await creditedID(of: titleID, batch, request.profile.id)
+    let episodeID = try await episodeID(in: titleID, batch, request.profile.id)
+    batch.videoID = shelf.creditedID(of: titleID, episodeID: episodeID, at: featureLevel())
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
-    let canHavePlayed = try await recorder?.accepts(request.profile, playing: titleID) ?? true
+    let playback = ReportedPlayback(of: titleID, episodeID: episodeID, id: batch.sessionID)
+    let canHavePlayed = try await rule.allows(playback, by: request.profile, from: request.host)
     // Licensors are paid by the time in these events.
     if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
     budgets.dropExcess(from: &batch, nowMilliseconds: world.clock.wallMilliseconds)
     try await counter.writer.keep(batch, region: viewer.region)
     if canHavePlayed { try record(batch, of: request) }
-    if batch.events.contains(where: { $0.kind == .start }) {
-      try await count(
-        Play(request.profile, videoID: titleID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))
-    }
     takenEvents += batch.events.count
   }
 
   /// An app that names only the series is taken to play the episode of its bookmark.
-  private func creditedID(of titleID: String, _ batch: EventBatch, _ profileID: UUID) async throws -> String {
-    var episodeID = batch.videoID == titleID ? batch.episodeID : batch.videoID
-    if episodeID == nil, shelf[titleID]?.card?.title.episodes.isEmpty == false {
-      episodeID = try await session.read(ViewingTable.bookmark(of: titleID, profileID: profileID))?.bookmark.episodeID
-    }
-    return shelf.creditedID(of: titleID, episodeID: episodeID, at: featureLevel())
+  private func episodeID(in titleID: String, _ batch: EventBatch, _ profileID: UUID) async throws -> String? {
+    let named = batch.videoID == titleID ? batch.episodeID : batch.videoID
+    guard named == nil, shelf[titleID]?.card?.title.episodes.isEmpty == false else { return named }
+    return try await session.read(ViewingTable.bookmark(of: titleID, profileID: profileID))?.bookmark.episodeID
   }
 
   private func record(_ batch: EventBatch, of request: WebRequest) throws {

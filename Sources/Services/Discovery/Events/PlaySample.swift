@@ -79,12 +79,14 @@ struct DecayedPlays: Equatable, Sendable {
     DecayedPlays(hour: hour, top: top.largest(Self.maxTitles), recent: recent.largest(Self.maxTitles), sampled: sampled)
   }
 
-  var chart: Chart {
+  /// Has only the titles that enough accounts have watched.
+  func chart(by accounts: ChartAccounts) -> Chart {
     // Of a title that is played evenly `recent` is about this share of `top`; a trend is half as much again.
     let usual = 1.5 * (1 - exp2(-1 / Self.topHalfLife)) / (1 - exp2(-1 / Self.trendHalfLife))
     var rising = recent
     for (id, plays) in top { rising[id]? -= plays * usual }
-    return Chart(top: top.places, trending: rising.places)
+    let isShown = { (place: Chart.Place) in accounts.hasEnough(for: place.videoID) }
+    return Chart(top: top.places.filter(isShown), trending: rising.places.filter(isShown))
   }
 }
 

@@ -17,6 +17,7 @@ final class Popularity {
   /// By region, and `Chart.world`.
   private(set) var decayed: [String: DecayedPlays] = [:]
   private var versions: [String: Int64] = [:]
+  private var accounts: [String: ChartAccounts] = [:]
   /// Plays above these are in no sample, and not written.
   private var thresholds: [Recounts.Part: Int64] = [:]
   private let plan: ShardPlan
@@ -48,9 +49,9 @@ final class Popularity {
     let part = Recounts.Part(hour: Hour(atMilliseconds: play.atMilliseconds), name: play.viewer.region)
     // Whoever could say when he played would have a vote for each hour that is past.
     guard part.hour >= now - 1 else { return }
-    let mac = hmacSHA256(
-      key: secrets.first, Array("play \(play.profile.userID) \(part.hour.number) \(play.videoID)".utf8))
-    let digest = mac.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) } & .max
+    let hourly = keyedDigest("play \(play.profile.userID) \(part.hour.number) \(play.videoID)")
+    let tag = keyedDigest("account \(play.profile.userID) \(play.videoID)") & ChartAccounts.tagMask
+    let digest = (hourly & ~ChartAccounts.tagMask) | tag
     guard digest <= thresholds[part] ?? .max else { return }
     let entry = PlayBundle.Entry(digest: digest, videoID: play.videoID)
     if plan.isInUse {
@@ -60,6 +61,10 @@ final class Popularity {
       }
     }
     try await recounts.write([SimpleStatement(Self.insertPlay, row(entry, in: part))], to: part)
+  }
+
+  private func keyedDigest(_ text: String) -> Int64 {
+    hmacSHA256(key: secrets.first, Array(text.utf8)).prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) } & .max
   }
 
   private func row(_ play: PlayBundle.Entry, in part: Recounts.Part) -> [CQLValue] {
@@ -119,16 +124,16 @@ final class Popularity {
   /// Stores a sample's counts and the chart.
   /// - Returns: its work, in rows.
   private func publish(_ plays: [PlayBundle.Entry], of part: Recounts.Part, timestamp: Int64) async throws -> Int {
-    let (sample, counts) = try await world.workers.run { [sampleSize] in
+    let (sample, counts, accounts) = try await world.workers.run { [sampleSize] in
       let sample = PlaySample(plays, size: sampleSize)
-      return (sample, sample.plays)
+      return (sample, sample.plays, ChartAccounts(plays))
     }
     thresholds[part] = sample.threshold
     let insert = SimpleStatement(
       "INSERT INTO marquee.play_counts (region, hour, sampled, plays) VALUES (?, ?, ?, ?)",
       [.text(part.name), part.hour.value, .double(sample.sampled), .map(counts)])
     _ = try await session.execute([insert], timestampMicroseconds: timestamp)
-    return try await makeChart(after: part, threshold: sample.threshold)
+    return try await makeChart(after: part, threshold: sample.threshold, watchedBy: accounts)
   }
 
   /// The sample and the next play beyond it, in the order of their digests.
@@ -161,7 +166,9 @@ final class Popularity {
   }
 
   /// - Returns: its work, in rows of plays.
-  private func makeChart(after part: Recounts.Part, threshold: Int64) async throws -> Int {
+  private func makeChart(after part: Recounts.Part, threshold: Int64, watchedBy latest: ChartAccounts) async throws
+    -> Int
+  {
     let version = session.nextTimestamp()
     var (sum, work) = (DecayedPlays(hour: now), 0)
     try await session.scan(
@@ -174,8 +181,11 @@ final class Popularity {
       }
       return true
     }
+    var accounts = try await ChartAccounts.read(of: part.name, session)
     guard !RequestContext.hasLackedQuorum else { return work }
     sum = sum.trimmed
+    accounts.add(latest)
+    try await accounts.save(beside: sum, of: part.name, version: version, session)
     let writes = [
       SimpleStatement(
         "INSERT INTO marquee.charts (region, version, hour, sampled, top, recent) VALUES (?, ?, ?, ?, ?, ?)",
@@ -196,23 +206,41 @@ final class Popularity {
     let listed = try await session.execute("SELECT * FROM marquee.chart_versions WHERE scope = 'all'")
     thresholds = thresholds.filter { $0.key.hour >= now - 1 }
     var (regions, newest): ([String: DecayedPlays], [String: Int64]) = ([:], [:])
+    var watchers: [String: ChartAccounts] = [:]
     for row in listed {
       let region: String = try row.required("region")
       let part = Recounts.Part(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), name: region)
       thresholds[part] = min(thresholds[part] ?? .max, try row.optional("threshold") ?? .max)
       (regions[region], newest[region]) = (decayed[region], versions[region])
+      watchers[region] = accounts[region]
       guard try row.optional("version") ?? .min > versions[region] ?? .min,
         let chart = try await session.execute("SELECT * FROM marquee.charts WHERE region = ?", [.text(region)]).first
       else { continue }
-      (regions[region], newest[region]) = (try DecayedPlays(chart), try chart.optional("version"))
+      let stored = try await ChartAccounts.read(of: region, session)
+      regions[region] = try DecayedPlays(chart)
+      watchers[region] = stored
+      // If either is behind, both are read again.
+      newest[region] = min(try chart.optional("version") ?? .min, stored.version)
     }
     guard newest != versions || decayed.values.contains(where: { $0.hour < now }) else { return }
-    let (all, charts) = try await world.workers.run { [regions, now] in
+    let (all, charts) = try await world.workers.run { [regions, watchers, now] in
       let all = Self.withWorld(regions, at: now)
-      return (all, all.mapValues(\.chart))
+      return (all, Self.charts(of: all, watchedBy: watchers))
     }
     (decayed, versions) = (all, newest)
+    accounts = watchers
     if shelf.charts != charts { shelf.charts = charts }
+  }
+
+  private static func charts(of plays: [String: DecayedPlays], watchedBy accounts: [String: ChartAccounts])
+    -> [String: Chart]
+  {
+    let world = accounts.values.reduce(into: ChartAccounts()) { $0.add($1) }
+    var charts: [String: Chart] = [:]
+    for (region, own) in plays {
+      charts[region] = own.chart(by: region == Chart.world ? world : accounts[region, default: ChartAccounts()])
+    }
+    return charts
   }
 
   private static func withWorld(_ regions: [String: DecayedPlays], at now: Hour) -> [String: DecayedPlays] {
@@ -270,5 +298,6 @@ extension Popularity {
       (scope TEXT, region TEXT, version BIGINT, hour TIMESTAMP, threshold BIGINT, PRIMARY KEY ((scope), region)) WITH
       default_time_to_live = 604800
       """),
+    ChartAccounts.table,
   ]
 }

@@ -45,11 +45,13 @@ struct RowMaker {
   func make() -> PersonalRows {
     let thumbs = taste.marks.thumbs.sorted { $0.key < $1.key }
     var made = PersonalRows()
-    made.seen = numbers(taste.watched.map(\.videoID) + thumbs.map(\.key))
-    made.disliked = numbers(thumbs.filter { $0.value == .down }.map(\.key))
-    let watched = taste.watched.prefix(Self.maxCauses).compactMap { one in
-      liked(one.videoID) { $0.liking(by: one.bookmark, shelf) }
+    let viewings = taste.watched.compactMap { one -> SeenTitle? in
+      guard let title = shelf[one.videoID]?.card?.title, let liking = one.liking(of: title, shelf) else { return nil }
+      return SeenTitle(one.videoID, weight: liking)
     }
+    made.seen = numbers(viewings.map(\.id) + thumbs.map(\.key))
+    made.disliked = numbers(thumbs.filter { $0.value == .down }.map(\.key))
+    let watched = viewings.prefix(Self.maxCauses).compactMap { liked($0.id, weight: $0.weight) }
     let all = watched + thumbs.filter { $0.value == .up }.prefix(Self.maxCauses).compactMap { liked($0.key) }
     let listed = taste.marks.list.prefix(Self.maxCauses).compactMap { liked($0.videoID) }
     let list = taste.marks.list.compactMap { shelf.number(of: $0.videoID) }.picks(Marks.maxListed, where: admits)
@@ -78,11 +80,11 @@ struct RowMaker {
   private func numbers(_ ids: [String]) -> Set<Int32> { Set(ids.compactMap(shelf.number).map(Int32.init)) }
 
   /// Nil for what the profile is not shown, which no reason may name, or has turned down.
-  private func liked(_ id: String, weight: (Title) -> Float = { _ in 1 }) -> Liked? {
+  private func liked(_ id: String, weight: Float = 1) -> Liked? {
     guard let number = shelf.number(of: id), admits(number), let card = shelf.slots[number].card,
       taste.marks.thumbs[id] != .down
     else { return nil }
-    return Liked(number: number, card: card, weight: weight(card.title))
+    return Liked(number: number, card: card, weight: weight)
   }
 
   /// By the last viewing, or by the release of the next episode if that is later.

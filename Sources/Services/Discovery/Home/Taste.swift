@@ -13,6 +13,19 @@ struct Taste: Equatable {
     var bookmark: Bookmark
     /// Since 1970.
     var atMilliseconds: Int64
+    /// Where its latest rows in the history ended.
+    var history: [Bookmark] = []
+    /// Whether its rows in the history, if it has any, are older than those that were read.
+    var isBeforeHistory = false
+
+    /// As `Title.liking`; nil if it is no viewing. Only what the profile could play is in the history.
+    func liking(of title: Title, _ shelf: Shelf) -> Float? {
+      let isMarkedWatched = bookmark.episodeID != nil && bookmark.isCompleted && bookmark.positionMilliseconds == 0
+      guard !history.isEmpty || isBeforeHistory || isMarkedWatched else { return nil }
+      // Autoplay leaves the bookmark at the start of the episode after the one that was watched.
+      if isBeforeHistory, title.episode(bookmark.episodeID)?.id != title.firstEpisode?.id { return 1 }
+      return history.reduce(title.liking(by: bookmark, shelf)) { $0 ?? title.liking(by: $1, shelf) }
+    }
   }
 
   /// Where a profile left the seasons of a series whose bookmark is in a special.
@@ -25,6 +38,7 @@ struct Taste: Equatable {
 
   /// Half of it for a quorum, the rest for any replica.
   private static let patience = Duration.seconds(1)
+  private static let historyRows = 20
 
   /// The latest first, each title once.
   private(set) var watched: [Watched] = []
@@ -34,7 +48,7 @@ struct Taste: Equatable {
 
   /// About.
   var byteCount: Int {
-    watched.reduce(0) { $0 + 64 + $1.videoID.utf8.count } + 128
+    watched.reduce(0) { $0 + 80 + $1.videoID.utf8.count + 32 * $1.history.count } + 128
       * (marks.list.count + marks.surplus.count + marks.markedCount + detours.count)
   }
 
@@ -42,11 +56,11 @@ struct Taste: Equatable {
   mutating func read(_ profileID: UUID, _ session: AvailableSession, _ shelf: Shelf) async -> Bool {
     let bookmarks = ViewingTable.bookmarks(of: profileID, limit: 5000)
     // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
-    let history = ViewingTable.history(of: profileID, limit: 20)
+    let history = ViewingTable.history(of: profileID, limit: Self.historyRows)
     let reads = [bookmarks.statement, history.statement] + Marks.reads(profileID)
     let found = await session.attempt(reads, within: Self.patience)
     if let first = found[0], let second = found[1],
-      let read = try? Self.watched(bookmarks.decode(first) + history.decode(second))
+      let read = try? Self.watched(bookmarks.decode(first), history: history.decode(second))
     {
       watched = Self.followingMovedEpisodes(read, shelf)
     }
@@ -99,12 +113,17 @@ struct Taste: Equatable {
     }.filter { known.insert($0.videoID).inserted }
   }
 
-  private static func watched(_ rows: [ViewingRow]) throws -> [Watched] {
+  private static func watched(_ bookmarks: [ViewingRow], history: [ViewingRow]) throws -> [Watched] {
+    let rowsByTitle = try Dictionary(grouping: history) { try $0.videoID }
+    let oldest = history.count < historyRows ? nil : try history.last?.atMilliseconds
     var (all, known): ([Watched], Set<String>) = ([], [])
-    for row in rows {
+    for row in bookmarks + history {
       let id = try row.videoID
       guard known.insert(id).inserted else { continue }
-      all.append(Watched(videoID: id, bookmark: try row.bookmark, atMilliseconds: try row.atMilliseconds))
+      var one = Watched(videoID: id, bookmark: try row.bookmark, atMilliseconds: try row.atMilliseconds)
+      one.history = try rowsByTitle[id, default: []].map { try $0.bookmark }
+      if let oldest { one.isBeforeHistory = one.history.isEmpty && one.atMilliseconds <= oldest }
+      all.append(one)
     }
     return all.sorted { $0.atMilliseconds > $1.atMilliseconds }
   }

@@ -15,11 +15,15 @@ final class Likings {
   private static let maxProfiles = 200_000
   /// The newest of each profile: its share of the work grows as their square.
   private static let maxTitles = 500
+  /// Beyond these, the sample is so sparse that it rarely has two profiles of an account.
+  private static let maxProfileRows = 2_000_000
   /// Plain CQL changes no epoch.
   private static let maxAge = Duration.seconds(6 * 3600)
 
-  /// By profile, then by the title's number on the shelf: 0 to 1.
-  private(set) var all: [UUID: [Int32: Float]] = [:]
+  /// By profile, then by the title's number on the shelf.
+  private var all: [UUID: [Int32: Liking]] = [:]
+  /// By profile. One that has no row in `profiles` stands for itself.
+  private var accounts: [UUID: UUID] = [:]
   /// Whether they have changed since whoever trains has said no.
   var areNew = false
   private var count = 0
@@ -33,8 +37,13 @@ final class Likings {
     (self.session, self.shelf, self.world) = (session, shelf, world)
   }
 
+  var audience: Audience { Audience(likings: all, accounts: accounts) }
+
   /// The next refresh reads everything.
-  func removeAll() { (all, count, epochs, readAt) = ([:], 0, [:], nil) }
+  func removeAll() {
+    (all, count, epochs, readAt) = ([:], 0, [:], nil)
+    accounts = [:]
+  }
 
   func refresh() async throws {
     var current: [UUID: Int64] = [:]
@@ -51,6 +60,17 @@ final class Likings {
       (readAt, areNew) = (world.clock.now, !all.isEmpty)
     }
     epochs = current
+    try await findAccounts()
+  }
+
+  /// Profiles are stored by account, so new ones take a scan.
+  private func findAccounts() async throws {
+    var missing = Set(all.keys.lazy.filter { self.accounts[$0] == nil })
+    guard !missing.isEmpty else { return }
+    try await scan(ProfileTable.accounts(maxRows: Self.maxProfileRows), until: { missing.isEmpty }) { row in
+      if missing.remove(row.key) != nil { accounts[row.key] = row.value }
+    }
+    for id in missing { accounts[id] = id }
   }
 
   private var isFull: Bool { count >= Self.maxViewings || all.count >= Self.maxProfiles }
@@ -67,20 +87,21 @@ final class Likings {
   }
 
   private func takeViewing(_ row: ViewingRow) throws {
-    let bookmark = try row.bookmark
-    update(try row.profileID, try row.videoID) { known, card in max(known, card.title.liking(by: bookmark, shelf)) }
+    let videoID = try row.videoID
+    guard let weight = shelf[videoID]?.card?.title.liking(by: try row.bookmark, shelf) else { return }
+    update(try row.profileID, videoID) { $0 = Liking(weight: max($0.weight, weight), isWatched: true) }
   }
 
   private func takeThumb(_ rating: Marks.Rating) {
-    update(rating.profileID, rating.videoID) { _, _ in rating.thumb == .up ? 1 : 0 }
+    update(rating.profileID, rating.videoID) { $0.weight = rating.thumb == .up ? 1 : 0 }
   }
 
-  private func update(_ id: UUID, _ videoID: String, _ liking: (Float, TitleCard) -> Float) {
-    guard let number = shelf.number(of: videoID), let card = shelf.slots[number].card else { return }
+  private func update(_ id: UUID, _ videoID: String, _ change: (inout Liking) -> Void) {
+    guard let number = shelf.number(of: videoID), shelf.slots[number].card != nil else { return }
     let known = all[id]?[Int32(number)]
     guard known != nil || !isFull && all[id]?.count ?? 0 < Self.maxTitles else { return }
     if known == nil { count += 1 }
-    all[id, default: [:]][Int32(number)] = liking(known ?? 0, card)
+    change(&all[id, default: [:]][Int32(number), default: Liking()])
   }
 
   private func scan<Page: Sequence>(

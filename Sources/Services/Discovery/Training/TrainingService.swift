@@ -117,8 +117,8 @@ public final class TrainingService {
 
   private func train(under lease: Lease, _ round: JobRound) async throws {
     let began = world.clock.now
-    let lesson = try await world.workers.run { [all = likings.all, slots = shelf.slots] in
-      Lesson(all, ids: slots.map(\.id))
+    let lesson = try await world.workers.run { [audience = likings.audience, slots = shelf.slots] in
+      Lesson(audience.sharedWeights, ids: slots.map(\.id))
     }
     let took = world.clock.now - began
     let starts = Array(stride(from: 0, to: lesson.bytes.count, by: Self.partBytes))

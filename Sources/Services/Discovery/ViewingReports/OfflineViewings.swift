@@ -36,19 +36,19 @@ final class OfflineViewings {
   private let shelf: Shelf
   private let world: World
   private let titles: any TitleSource
-  private let log: PlaybackLog
+  private let rule: ViewingRule
   private let featureLevel: () -> FeatureLevel
   private var rates = RequestRates(perSecond: 1, burstSeconds: 200)
 
   init(
-    session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource, log: PlaybackLog,
+    session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource, rule: ViewingRule,
     featureLevel: @escaping () -> FeatureLevel
   ) {
     self.session = session
     self.shelf = shelf
     self.world = world
     self.titles = titles
-    self.log = log
+    self.rule = rule
     self.featureLevel = featureLevel
   }
 
@@ -79,7 +79,8 @@ final class OfflineViewings {
     // It may have become a draft since it was downloaded.
     let own = title?.episode(viewing.videoID) == nil ? nil : try await titles.entry(viewing.videoID)?.asEpisode
     let isKnown = title?.hasBeenLive(atMilliseconds: now) ?? (shelf[viewing.videoID]?.isEncoded == true)
-    if !isKnown || own?.hasBeenLive(atMilliseconds: now) == false, try await !log.wasAllowed(profile, toPlay: titleID) {
+    let playback = ReportedPlayback(of: titleID, episodeID: viewing.videoID == titleID ? nil : viewing.videoID, id: nil)
+    if !isKnown || own?.hasBeenLive(atMilliseconds: now) == false, try await !rule.wasGranted(playback, to: profile) {
       throw shelf.isWhole ? Shelf.noTitle : Shelf.notReady
     }
     let limit = PlayedTime.limit(from: viewing.startedAtMilliseconds, until: now)
@@ -87,8 +88,9 @@ final class OfflineViewings {
       id: viewing.id, videoID: shelf.creditedID(of: titleID, episodeID: viewing.videoID, at: featureLevel()),
       country: try shelf.viewer(of: request).region, startedAtMilliseconds: viewing.startedAtMilliseconds,
       isCompleted: viewing.isCompleted, offlineMilliseconds: min(viewing.playedMilliseconds, limit))
-    guard try await log.accepts(profile, playing: titleID) else {
-      throw request.json["video_id"].refused("The account has no plan, and has not downloaded this title.")
+    guard try await rule.allows(playback, by: profile, from: request.host) else {
+      throw request.json["video_id"].refused(
+        "The profile has not downloaded this title, and its plan, its maturity level or the licence does not allow it.")
     }
     _ = try await session.execute([
       PlaybackTable.insert(record, part: world.entropy.next()),

@@ -24,29 +24,11 @@ public final class PlaybackLog: PlaybackRecorder {
   private let session: AvailableSession
   private let shelf: Shelf
   private let world: World
-  private let needsPlan: Bool
-  private let allowedVideoIDs: (_ userID: UUID) -> TableRead<[String]>
 
-  /// - Parameter allowedVideoIDs: what an account has lately been allowed to play.
-  public init(
-    session: AvailableSession, shelf: Shelf, world: World, needsPlan: Bool,
-    allowedVideoIDs: @escaping (UUID) -> TableRead<[String]>
-  ) {
+  public init(session: AvailableSession, shelf: Shelf, world: World) {
     self.session = session
     self.shelf = shelf
     self.world = world
-    self.needsPlan = needsPlan
-    self.allowedVideoIDs = allowedVideoIDs
-  }
-
-  /// A report may arrive after the plan has ended, or before this node knows of a new one.
-  public func accepts(_ profile: Profile, playing videoID: String) async throws -> Bool {
-    guard needsPlan, profile.isCustomer, !profile.hasPlan else { return true }
-    return try await wasAllowed(profile, toPlay: videoID)
-  }
-
-  func wasAllowed(_ profile: Profile, toPlay videoID: String) async throws -> Bool {
-    try await session.read(allowedVideoIDs(profile.userID)).contains { (shelf.series(of: $0) ?? $0) == videoID }
   }
 
   public func note(_ activity: PlaybackActivity) {

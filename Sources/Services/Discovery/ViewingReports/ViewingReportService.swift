@@ -15,7 +15,8 @@ public final class ViewingReportService: Service {
   private let clock: any Clock
 
   public init(
-    session: AvailableSession, shelf: Shelf, world: World, log: PlaybackLog, events: any PlayedTimeArchive,
+    session: AvailableSession, shelf: Shelf, world: World, log: PlaybackLog, rule: ViewingRule,
+    events: any PlayedTimeArchive,
     titles: any TitleSource, purgedTitles: @escaping () async throws -> [String: DeletedTitle],
     featureLevel: @escaping () -> FeatureLevel
   ) {
@@ -25,7 +26,7 @@ public final class ViewingReportService: Service {
     queue = CountQueue(
       MonthCounter(session: session, shelf: shelf, world: world, events: events, purgedTitles: purgedTitles))
     offline = OfflineViewings(
-      session: session, shelf: shelf, world: world, titles: titles, log: log, featureLevel: featureLevel)
+      session: session, shelf: shelf, world: world, titles: titles, rule: rule, featureLevel: featureLevel)
   }
 
   public static var tables: [ServiceTable] { [PlaybackTable.table, AudienceTable.table] + ReportStore.tables }

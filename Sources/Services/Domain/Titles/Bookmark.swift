@@ -24,23 +24,26 @@ extension Title {
     guard !bookmark.isCompleted else { return nil }
     let episode = episode(bookmark.episodeID)
     let position = bookmark.positionMilliseconds
-    let slot = shelf[episode?.id ?? id]
-    let duration = slot?.durationMilliseconds ?? episode?.durationMilliseconds ?? durationMilliseconds
-    guard let duration else { return 0 }
-    let markers = markers(of: episode?.id).overriding(slot?.markers ?? [])
+    guard let duration = duration(of: episode, shelf) else { return 0 }
+    let markers = markers(of: episode?.id).overriding(shelf[episode?.id ?? id]?.markers ?? [])
     guard position < Ending(markers: markers, durationMilliseconds: duration).watchedFromMilliseconds else {
       return nil
     }
     return Double(position) / Double(max(1, duration))
   }
 
+  private func duration(of episode: Episode?, _ shelf: Shelf) -> Int64? {
+    shelf[episode?.id ?? id]?.durationMilliseconds ?? episode?.durationMilliseconds ?? durationMilliseconds
+  }
+
   public func isInSpecial(_ bookmark: Bookmark) -> Bool { episode(bookmark.episodeID)?.isSpecial == true }
 
   /// What a bookmark says of its viewer's liking: 1 for what he has finished or stayed with, down to 0.1.
-  public func liking(by bookmark: Bookmark, _ shelf: Shelf) -> Float {
-    guard let progress = progress(at: bookmark, shelf), episode(bookmark.episodeID)?.id == firstEpisode?.id else {
-      return 1
-    }
+  /// Nil if too little was watched to count as a viewing.
+  public func liking(by bookmark: Bookmark, _ shelf: Shelf) -> Float? {
+    let episode = episode(bookmark.episodeID)
+    guard ViewingRule.isRealPart(bookmark, of: duration(of: episode, shelf)) else { return nil }
+    guard let progress = progress(at: bookmark, shelf), episode?.id == firstEpisode?.id else { return 1 }
     return Float(max(0.1, progress))
   }
 }

@@ -1,10 +1,10 @@
-// What playback and events tell whoever counts.
+// What playback tells the services that count.
 
 import Base
 import Viewers
 import Web
 
-/// Somebody has begun to watch.
+/// A viewing that `ViewingRule` counts for the charts.
 public struct Play: Equatable, Sendable {
   public var profile: Profile
   /// A film's or a series'.

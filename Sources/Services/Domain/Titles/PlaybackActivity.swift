@@ -37,8 +37,6 @@ public struct PlaybackActivity: Sendable {
 }
 
 public protocol PlaybackRecorder: AnyObject {
-  /// Whether a profile can have played a title, so that its reports count. Does no I/O for a subscriber.
-  func accepts(_ profile: Profile, playing videoID: String) async throws -> Bool
   /// Does no I/O. An activity may be repeated, on any node.
   func note(_ activity: PlaybackActivity)
   /// Stores a playback's start or completion now, instead of within seconds.

@@ -58,6 +58,15 @@ public enum ProfileTable {
     ) { $0.map(ProfileRow.init) }
   }
 
+  /// Each profile's account.
+  public static func accounts(maxRows: Int) -> TableRead<[UUID: UUID]> {
+    TableRead("SELECT user_id, profile_id FROM marquee.profiles LIMIT \(maxRows)") { rows throws(QueryFailure) in
+      var accounts: [UUID: UUID] = [:]
+      for row in rows { accounts[try row.required("profile_id")] = try row.required("user_id") as UUID }
+      return accounts
+    }
+  }
+
   /// With `maturityLevel` and `language`.
   static func preferences(of id: UUID, userID: UUID) -> TableRead<ProfileRow?> {
     TableRead(

@@ -2,6 +2,7 @@
 
 import Base
 import Sessions
+import Titles
 import Viewers
 import Web
 import World
@@ -33,12 +34,19 @@ public struct PlaybackDecision: APIListItem {
   }
 
   /// Among an account's last 500 requests to play or download.
-  public static func allowedVideoIDs(of userID: UUID) -> TableRead<[String]> {
-    TableRead("SELECT video_id, refusal FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)]) {
-      rows throws(QueryFailure) in
-      var ids: [String] = []
-      for row in rows where try row.optional("refusal") as String? == nil { ids.append(try row.required("video_id")) }
-      return ids
+  public static func grants(to userID: UUID) -> TableRead<[GrantedPlayback]> {
+    TableRead(
+      "SELECT playback_session_id, profile_id, video_id, refusal FROM marquee.playback_decisions WHERE user_id = ?"
+        + " LIMIT 500", [.uuid(userID)]
+    ) { rows throws(QueryFailure) in
+      var grants: [GrantedPlayback] = []
+      for row in rows where try row.optional("refusal") as String? == nil {
+        grants.append(
+          try GrantedPlayback(
+            id: row.required("playback_session_id"), profileID: row.required("profile_id"),
+            videoID: row.required("video_id")))
+      }
+      return grants
     }
   }
 }

@@ -28,11 +28,12 @@ public final class PlaybackService: Service {
   private let history: ViewingHistory
   private let preferences: PreferenceStore
 
-  /// - Parameter plays: is told when a profile's reports begin.
+  /// - Parameter plays: is told when a playback has become a viewing.
   public init(
     session: AvailableSession, world: World, origins: MediaOrigins, signer: MediaSigner, shelf: Shelf,
     titles: any TitleSource, streams: any StreamSlots, downloads: any DownloadSlots, plays: any PlayCounter,
-    events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false, edges: (any EdgeDirectory)?,
+    rule: ViewingRule, events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
+    edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
@@ -48,9 +49,8 @@ public final class PlaybackService: Service {
       outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
       session: session, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
-      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, recorder: recorder,
-      world: world,
-      featureLevel: featureLevel)
+      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,
+      recorder: recorder, world: world, featureLevel: featureLevel)
     encodes = EditorsEncodes(session: session, signer: signer, origins: origins, heldEncode: heldEncode)
     history = ViewingHistory(session: session, shelf: shelf, positions: positions, world: world)
     retentionRules = HistoryRetention(session: session, epochs: positions.epochs, spawner: world.spawner)

@@ -1,7 +1,8 @@
 // Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
 // that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home
 // page follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
-// Other datacenters get those, and only one of the heartbeats in between.
+// Other datacenters get those, and only one of the heartbeats in between. A position in a title that the profile could
+// not play (`ViewingRule`) is kept for resuming, and nothing else.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
@@ -49,6 +50,7 @@ final class Positions {
   private let shelf: Shelf
   private let titles: any TitleSource
   private let plays: any PlayCounter
+  private let rule: ViewingRule
   private let world: World
   private let featureLevel: () -> FeatureLevel
   /// The titles that positions were reported in lately, by what the reports call them.
@@ -56,7 +58,7 @@ final class Positions {
 
   init(
     session: AvailableSession, shelf: Shelf, titles: any TitleSource, episodes: EpisodePositions,
-    plays: any PlayCounter, recorder: (any PlaybackRecorder)?, world: World,
+    plays: any PlayCounter, rule: ViewingRule, recorder: (any PlaybackRecorder)?, world: World,
     featureLevel: @escaping () -> FeatureLevel
   ) {
     self.session = session
@@ -64,6 +66,7 @@ final class Positions {
     self.titles = titles
     self.episodes = episodes
     self.plays = plays
+    self.rule = rule
     self.recorder = recorder
     self.world = world
     self.featureLevel = featureLevel
@@ -87,7 +90,9 @@ final class Positions {
       settledPosition: report.positionMilliseconds)
     let length = try await checkPosition(report)
     (sitting.report.videoID, sitting.report.episodeID) = (length.title.videoID, length.title.episodeID)
-    if let id = report.sessionID, (try? await recorder?.accepts(profile, playing: length.title.videoID)) == true {
+    let playback = ReportedPlayback(of: length.title.videoID, episodeID: length.title.episodeID, id: report.sessionID)
+    sitting.isAllowed = (try? await rule.allows(playback, by: profile, from: address)) == true
+    if let id = report.sessionID, sitting.isAllowed {
       let position = report.positionMilliseconds
       let isCompleted = report.isCompleted || Double(position) >= Double(length.milliseconds) * Title.finishedProgress
       recorder?.note(
@@ -100,6 +105,8 @@ final class Positions {
     if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
       if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
       sitting.watchedAt = last.watchedAt
+      sitting.isCounted = last.isCounted
+      await count(&sitting, of: length, for: profile, from: address)
       if last.sharesBookmark {
         try await keepEpisodes(of: &sitting, replacing: bookmark(of: sitting.report.videoID, profile))
       }
@@ -118,25 +125,26 @@ final class Positions {
         return report.resumeMilliseconds
       }
     }
-    return try await settle(sitting, isLate: isLate, for: profile, from: address)
+    return try await settle(sitting, of: length, isLate: isLate, for: profile, from: address)
   }
 
   /// Holds a report against the bookmark that stands, and writes all that follows from it.
-  private func settle(_ sitting: Sitting, isLate: Bool, for profile: Profile, from address: String) async throws
-    -> Int64
-  {
+  private func settle(
+    _ sitting: Sitting, of length: TitleLength, isLate: Bool, for profile: Profile, from address: String
+  ) async throws -> Int64 {
     var sitting = sitting
     let row = try await bookmark(of: sitting.report.videoID, profile)
     let writtenAt = try row?.writtenAtMicroseconds ?? 0
     if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
-    if writtenAt < sitting.timestamp - Self.newPlayMicroseconds {
-      let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address)
-      // A position is kept whatever becomes of the charts.
-      try? await plays.count(
-        Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
-    }
     let isNewest = sitting.timestamp > writtenAt
     let last = try row?.bookmark
+    // The node that wrote an earlier position of this viewing has counted it.
+    let began =
+      sitting.report.sessionID == nil ? sitting.timestamp - Self.newPlayMicroseconds : sitting.watchedAt * 1000
+    if let last, writtenAt >= began, !last.isCompleted, ViewingRule.isRealPart(last, of: length.milliseconds) {
+      sitting.isCounted = true
+    }
+    await count(&sitting, of: length, for: profile, from: address)
     let isSameEpisode = last?.episodeID == sitting.report.episodeID
     if isNewest { try await keepEpisodes(of: &sitting, replacing: row) } else { try await keepInEpisode(sitting) }
     try await write(sitting, isNewest: isNewest)
@@ -145,6 +153,17 @@ final class Positions {
     sittings.set(sitting)
     if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
     return sitting.report.resumeMilliseconds
+  }
+
+  /// Tells the charts of a sitting that has become a viewing. If that fails, the player's next report tries again.
+  private func count(_ sitting: inout Sitting, of length: TitleLength, for profile: Profile, from address: String) async
+  {
+    guard sitting.isAllowed, !sitting.isCounted, ViewingRule.isRealPart(sitting.position, of: length.milliseconds)
+    else { return }
+    let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address)
+    let play = Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt)
+    // A position is kept whatever becomes of the charts.
+    sitting.isCounted = (try? await plays.count(play)) != nil
   }
 
   /// Copies to their episodes the position that this report will overwrite, and its own if that may be overwritten.
@@ -171,8 +190,8 @@ final class Positions {
   }
 
   private func write(_ sitting: Sitting, isNewest: Bool) async throws {
-    _ = try await session.execute(
-      isNewest ? [sitting.history, sitting.bookmark] : [sitting.history], timestampMicroseconds: sitting.timestamp)
+    let writes = (sitting.isAllowed ? [sitting.history] : []) + (isNewest ? [sitting.bookmark] : [])
+    if !writes.isEmpty { _ = try await session.execute(writes, timestampMicroseconds: sitting.timestamp) }
     try await epochs.advance(sitting.profileID)
   }
 

@@ -32,6 +32,10 @@ struct Sitting {
   var replicatedAt: Int64?
   /// Until this timestamp, another device may be writing the same bookmark for another episode.
   var sharedUntil = Int64.min
+  /// Whether the profile could play the title. If not, only the bookmark is written.
+  var isAllowed = false
+  /// Whether the charts have been told of it.
+  var isCounted = false
 
   var sharesBookmark: Bool { timestamp < sharedUntil }
   var key: Key { Key(profileID: profileID, videoID: report.videoID) }

@@ -36,6 +36,9 @@ final class CountingBed {
 
   init(nodes count: Int, level: FeatureLevel = .newest) throws {
     company = try Company()
+    try ServiceTable.statements(
+      creating: [ChartAccounts.table], replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}"
+    ).forEach(company.cql)
     self.level = level
     grow(to: count)
     pass(seconds: 6)
@@ -66,7 +69,7 @@ final class CountingBed {
       isClockRight: { true }, upheavals: { self.upheavals })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      cluster: cluster, titles: company, experiments: PlayLog(), isEdge: { _ in true })
+      cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in true })
     let runner = JobRunner(world: company.loop.world, session: nil) {
       XXH3.hash($0) % UInt64(self.nodes.count) == number
     }

@@ -61,6 +61,21 @@ import World
     #expect(report.rows.map(\.videoID) == ["cedar"] && report.total?.playedMilliseconds == 65_000)
   }
 
+  @Test func aSubscribersMinutesCountOnlyForWhatTheProfileMayWatch() throws {
+    try bed.put("alder", #""title":"Alder","maturity_rating":"R""#)
+    let id = Company.id(2)
+    bed.cql("UPDATE marquee.profiles SET maturity_level = 'kids' WHERE user_id = \(id) AND profile_id = \(id)")
+    for (person, status) in [(1, 204), (2, 400)] {
+      let names = #""video_id":"alder","playback_session_id":"\#(bed.loop.world.timeUUIDs.next())""#
+      let events = #""events":[{"sequence":1,"kind":"stop","at_ms":\#(bed.now),"duration_ms":5000}]"#
+      #expect(try bed.ask(.post, "events", #"\#(names),"device_type":"web",\#(events)"#, as: person).status == 204)
+      #expect(try watchOffline("alder", as: person) == status)
+    }
+    bed.pass(rounds: 20)
+    let total = try #require(try bed.report().total)
+    #expect(total.playedMilliseconds == 65_000 && total.viewers == 1)
+  }
+
   @Test func anErasureLeavesMinutesButNoProfile() throws {
     for person in 1...2 { try watchOffline("alder", as: person) }
     let service = bed.services[0]

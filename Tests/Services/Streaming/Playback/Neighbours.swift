@@ -59,12 +59,16 @@ extension PlaybackService {
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
     downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest
   ) {
+    let shelf = shelf ?? Shelf(clock: loop.clock)
+    let rule = ViewingRule(
+      session: session, shelf: shelf, clock: loop.clock, needsPlan: false, grants: PlaybackDecision.grants)
     self.init(
       session: session, world: loop.world,
       origins: MediaOrigins(directory: directory, localHostID: host, hasBucket: false, entropy: loop.world.entropy),
-      signer: MediaSigner(addresses, world: loop.world), shelf: shelf ?? Shelf(clock: loop.clock), titles: titles,
+      signer: MediaSigner(addresses, world: loop.world), shelf: shelf, titles: titles,
       streams: streams,
       downloads: downloads,
-      plays: plays, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil }, featureLevel: { level })
+      plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil },
+      featureLevel: { level })
   }
 }

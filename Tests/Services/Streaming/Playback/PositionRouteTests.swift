@@ -100,6 +100,37 @@ private final class NoOthers: MediaDirectory {
     #expect(bed.rows("SELECT * FROM marquee.viewing_history") + bed.rows("SELECT * FROM marquee.bookmarks") == [])
   }
 
+  @Test(arguments: [("long", 120_000), ("film", 25_000), ("e1", 12_500)] as [(String, Int64)])
+  func aPlayCountsOnceFromARealPartOn(video: String, realPart: Int64) throws {
+    try report(realPart - 1, of: video)
+    #expect(plays.isEmpty)
+    // The last report comes as if through another node.
+    for (step, pause) in [(0, 1), (1, 20), (2, 0)] as [(Int64, Int)] {
+      try report(realPart + step, of: video)
+      #expect(plays.count == 1)
+      company.pass(seconds: pause)
+    }
+  }
+
+  @Test func aPositionThatWasNotAllowedIsOnlyKeptForResuming() throws {
+    try company.add(person: 1, level: "kids")
+    let session = #","playback_session_id":"\#(company.loop.world.timeUUIDs.next())""#
+    for position in Int64(30_000)..<30_020 { #expect(try report(position, of: "e1", session).status == 200) }
+    company.pass(seconds: 20)
+    #expect(plays.isEmpty && bed.rows("SELECT * FROM marquee.viewing_history").isEmpty)
+    #expect(bed.rows("SELECT position_ms FROM marquee.bookmarks") == ["30019"])
+    #expect(bed.replica.reads.count { bed.replica.table($0.command.table)?.name == "playback_decisions" } == 1)
+  }
+
+  @Test(arguments: [true, false])
+  func afterItsWindowOnlyTheStreamThatWasGrantedCounts(isGranted: Bool) throws {
+    let granted = try #require(try manifest().json?["playback_session_id"]?.string)
+    try company.license("film", "territories = {'DE'}")
+    let id = isGranted ? granted : "\(company.loop.world.timeUUIDs.next())"
+    try report(50_000, of: "film", #","playback_session_id":"\#(id)""#)
+    #expect(plays == (isGranted ? ["filmGB"] : []))
+  }
+
   @Test func aSeriesGoesOnWhereItsProfileIs() throws {
     let first = try #require(try manifest("series").json)
     #expect(first["episode"]?["episode"] == "S1:E1" && first["next_episode"]?["episode_id"] == "e2")
