@@ -246,7 +246,7 @@ def evening(directory: Path) -> list[Bar]:
             edges.run("edge", "update", name, "--capacity", capacity)
         files = edges.publish(dict.fromkeys(ids, RENDITION_BYTES))
         audience = viewers.make(edges.cluster, ["GB"] * 100)
-        audience[0].watch(1, ids[0], until_ms=1000)
+        audience[0].watch(1, ids[0])
         hour = int(time.time()) // 3600 * 3_600_000
         # Only the hour under way is new to a forecast that has begun.
         rows = [(hour, source.getrandbits(63), video_id) for video_id in draw(k=PAST_PLAYS)]

@@ -280,7 +280,7 @@ class Bench:
         people = viewers.make(self.cluster, [None] * VIEWERS + countries * 10_000)[VIEWERS:]
         exact = {country: collections.Counter() for country in countries}
         hour = int(time.time()) // 3600
-        batch = viewers.events("")
+        finished = {"playback_session_id": str(uuid.uuid1()), "position_ms": 0, "completed": True}
 
         def requests():
             for number, one in enumerate(people):
@@ -292,8 +292,7 @@ class Bench:
                 for rank in ranks:
                     id = self.ids[(rank + 3 * countries.index(one.country)) % len(self.ids)]
                     exact[one.country][id] += 1
-                    event = batch["events"][0] | {"sequence": number * 20 + ranks.index(rank)}
-                    yield 1 + number % 3, raw(*one.words("POST", "playback/events", batch | {"video_id": id, "events": [event]}))
+                    yield 1 + number % 3, raw(*one.words("PUT", "playback/position", finished | {"video_id": id}))
 
         before = self.megabytes()
         failed, again = Load(requests()).failed, 0

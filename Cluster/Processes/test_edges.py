@@ -104,7 +104,7 @@ def test_the_plan_follows_the_plays_and_an_edge_serves_under_tls(directory):
         files = edges.publish({name: [SIZE] for name in ("a", "b", "c")})
         audience = viewers.make(cluster, ["GB"] * 5)
         for viewer in audience:
-            viewer.watch(1, "b", until_ms=1000)
+            viewer.watch(1, "b")
         wait_until(lambda: edges.plan()["plays"], 60, "the plays are counted")
         edges.fill()
         assert [name for name, (file,) in files.items() if len(edges.chunks("edge-1", file.name)) == 3] == ["b"]

@@ -15,7 +15,7 @@ def test_home_goes_on_while_nodes_die(directory):
         marquee("import", viewers.OUR_FILMS)
         marquee("encode", TOOLS / "clips" / "carphone_pristine.mp4", "--title", "A call", "--video-id", "call")
         marquee("experiment", "start", "news", "new_releases")
-        ada, *others = viewers.make(cluster, ["GB"] * 7)
+        ada, *others = viewers.make(cluster, ["GB"] * 8)
         wait_until(lambda: all(len(ada.row(node, "coming_soon")) >= 10 for node in (1, 2, 3)), 20, "every node has the films")
         expect("top_10" not in ada.rows(1), "there is a top 10 without plays")
         # A title that node 1 has not announced before it dies reaches the others only with their next full reading.
@@ -24,11 +24,13 @@ def test_home_goes_on_while_nodes_die(directory):
             batch = viewers.events("kid" if number < 4 else "call")
             for node in (1, 2):
                 other.ask(node, "POST", "playback/events", batch)
+                names = {name: batch[name] for name in ("video_id", "playback_session_id")}
+                other.ask(node, "PUT", "playback/position", names | {"position_ms": 0, "completed": True})
         cluster.kill(1)
         # The Kid has more plays, but no video.
         wait_until(lambda: ada.row(2, "top_10") == ada.row(3, "top_10") == ["call"], 40, "the plays are counted")
         wait_until(lambda: marquee("top", "--country", "gb").split()[4:8] == ["1", "4", "0", "kid"], 20, "each play once")
-        wait_until(lambda: marquee("quality", "--by", "region").splitlines()[-1].split()[:3] == ["GB", "6", "800"], 40, "each event once")
+        wait_until(lambda: marquee("quality", "--by", "region").splitlines()[-1].split()[:3] == ["GB", "7", "800"], 40, "each event once")
         expect("new_releases" in marquee("experiment", "list"), "the experiment is not listed")
 
         # Node 3 keeps her page, and is not told.

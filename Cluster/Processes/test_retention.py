@@ -56,6 +56,7 @@ def test_steady_plays_leave_few_tombstones_in_the_count_queues(directory):
         def play(people):
             for viewer in people:
                 viewer.ask(1, "POST", "playback/events", viewers.events("kid"))
+                viewer.watch(1, "kid")
                 time.sleep(0.5)
             return {name.split("{")[0]: value for name, value in cluster.metrics(1).items() if "count_queues" in name}
 

@@ -37,7 +37,8 @@ final class HomeWorkload: Workload {
   private var histories = Aspect.allCases.map { _ in PositionHistory() }
   private var lastChange: Int64 = 0
   private var events = CountHistory()
-  private var plays = CountHistory()
+  /// Each was reported at least once.
+  private var plays: Set<PositionHistory.Key> = []
   /// When all that is counted has happened, milliseconds since 1970.
   private var began: Int64 = 0
 
@@ -49,7 +50,6 @@ final class HomeWorkload: Workload {
   func suffered(_ damage: Damage, at time: Int64) {
     for index in histories.indices { histories[index].suffered(damage, at: time) }
     events.suffered(damage, at: time)
-    plays.suffered(damage, at: time)
   }
 
   func setUp(_ client: WorkloadClient) async -> Bool {
@@ -61,7 +61,7 @@ final class HomeWorkload: Workload {
       })
   }
 
-  /// Titles of which there are events and no positions.
+  /// Titles whose events and viewings are counted.
   private static func counted(_ title: String) -> String { "counted-" + title }
 
   func step(_ client: WorkloadClient) async {
@@ -105,11 +105,21 @@ final class HomeWorkload: Workload {
       "events": .array([.object(["sequence": .integer(Int64(event)), "kind": "start", "at_ms": .integer(began)])]),
     ])
     events.sent(event)
-    plays.sent(play)
+    plays.insert(key)
+    await finish(key, client)
     let answer = await client.ask(.post, "/api/v1/playback/events", body, as: "\(account.user)", node: client.anyNode)
     guard let answer, answer.isSuccess else { return }
     events.acknowledged(event, answer.span)
-    plays.acknowledged(play, answer.span)
+  }
+
+  private func finish(_ key: PositionHistory.Key, _ client: WorkloadClient) async {
+    let account = Account(key.profile)
+    let body = JSON.object([
+      "profile_id": .string("\(account.profile)"), "video_id": .string(Self.counted(Self.titles[key.title])),
+      "playback_session_id": .string("\(TimeUUIDs.first(atMilliseconds: began))"), "position_ms": 1_000_000,
+      "completed": true,
+    ])
+    _ = await client.ask(.put, "/api/v1/playback/position", body, as: "\(account.user)", node: client.anyNode)
   }
 
   private func look(_ client: WorkloadClient) async {
@@ -126,6 +136,8 @@ final class HomeWorkload: Workload {
 
   func check(_ client: WorkloadClient) async {
     await client.converge(within: .seconds(60)) {
+      // A position is acknowledged even if its play was not stored. However often it comes, it must count once.
+      for key in plays.sorted() { await finish(key, client) }
       var all: [String] = []
       for node in runner.options.nodes.indices {
         var found = await countProblems(at: node, client)
@@ -164,7 +176,9 @@ final class HomeWorkload: Workload {
     // An hour takes less than two of a hundred away.
     let played = places.reduce(0) { $0 + Int(($1["plays"]?.number ?? 0).rounded(.up)) }
     let started = Int(sums?.json["sums"]?[0]?["starts"]?.integer ?? 0)
-    return [events.check(started).map { "events: \($0)" }, plays.check(played).map { "plays: \($0)" }].compactMap(
-      \.self)
+    // A title is in the chart once three accounts have watched it.
+    let expected = Dictionary(grouping: plays, by: \.title).values.map(\.count).filter { $0 >= 3 }.reduce(0, +)
+    let playProblem = played == expected ? nil : "plays: \(played) are counted, not \(expected)"
+    return [events.check(started).map { "events: \($0)" }, playProblem].compactMap(\.self)
   }
 }

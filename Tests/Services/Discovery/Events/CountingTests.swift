@@ -147,7 +147,7 @@ import World
     bed.pass(seconds: 180)
     let (allReads, writes) = bed.takeOperations()
     // Nodes share their polls of the charts, which this bed does not do.
-    let reads = allReads.filter { !["chart_versions", "charts"].contains($0.key.table) }
+    let reads = allReads.filter { !["chart_versions", "charts", "chart_accounts"].contains($0.key.table) }
     #expect(try bed.seconds() == Int64(3 * viewers.count))
     #expect(bed.company.shelf.charts["GB"]?.top.first?.plays == Double(viewers.count / 2))
     var busiest: [String: Int] = [:]

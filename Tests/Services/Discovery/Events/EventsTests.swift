@@ -14,6 +14,7 @@ import Web
 import World
 
 @testable import Events
+@testable import Viewers
 
 @Suite struct EventsTests {
   private let company: Company
@@ -21,6 +22,9 @@ import World
 
   init() throws {
     company = try Company()
+    try ServiceTable.statements(
+      creating: [ChartAccounts.table], replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}"
+    ).forEach(company.cql)
     playback = company.loop.world.timeUUIDs.next()
     for id in ["a", "b"] { company.add(title: id) }
   }
@@ -33,7 +37,7 @@ import World
       level: { level }, nodes: { ["dc1"] }, isClockRight: { true }, upheavals: { 0 })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      cluster: cluster, titles: company, experiments: PlayLog(), isEdge: { _ in false })
+      cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in false })
     company.serve(service, owns: counts)
     return service
   }
@@ -51,10 +55,16 @@ import World
       .post, "playback/events", #"\#(about),"events":[\#(events.joined(separator: ","))]"#, as: person)
   }
 
-  private func play(_ id: String, by people: ClosedRange<Int>, in country: String = "GB") throws {
-    for person in people {
-      try company.add(person: person, country: country)
-      #expect(try tell([event(0, "start")], of: id, in: company.loop.world.timeUUIDs.next(), as: person).status == 204)
+  private func play(
+    _ id: String, by accounts: ClosedRange<Int>, in country: String = "GB", hoursAgo: Int64 = 0, at node: EventService
+  ) throws {
+    for account in accounts {
+      // Each play is another profile's.
+      let profile = Profile(userID: Company.id(account), id: company.loop.world.entropy.uuid(), maturityLevel: nil)
+      let play = Play(
+        profile, videoID: id, viewer: Viewer(plan: .basic, countries: [country]),
+        atMilliseconds: company.now - hoursAgo * Hour.milliseconds)
+      try company.loop.run { try await node.count(play) }
     }
   }
 
@@ -113,33 +123,53 @@ import World
 
   @Test(arguments: [FeatureLevel.three, .four])
   func chartsCountAccountsByCountryAndForget(level: FeatureLevel) throws {
-    node(level: level)
-    for _ in 0..<3 { try play("a", by: 1...4) }
-    try play("b", by: 5...10, in: "DE")
+    let node = node(level: level)
+    for _ in 0..<3 { try play("a", by: 1...4, at: node) }
+    try play("b", by: 5...10, in: "DE", at: node)
     company.pass(seconds: 8)
     #expect(top("GB") == ["a 4.0"] && top(Chart.world) == ["b 6.0", "a 4.0"])
     company.loop.pass(.seconds(48 * 3600))
-    try play("b", by: 1...3)
+    try play("b", by: 1...3, at: node)
     company.pass(seconds: 8)
     #expect(top("GB") == ["b 3.0", "a 2.0"] && company.shelf.charts["GB"]?.trending.map(\.videoID) == ["b"])
   }
 
-  @Test func nobodyVotesForHoursThatArePastOrTitlesThatHeIsNotShown() throws {
-    node()
-    try play("b", by: 2...2, in: "")
-    for hours in Int64(2)...5 {
-      try tell([event(0, "start")], in: TimeUUIDs.first(atMilliseconds: company.now - hours * Hour.milliseconds))
+  @Test func neitherPastHoursNorStartEventsCount() throws {
+    let node = node()
+    try play("b", by: 1...3, in: "", at: node)
+    for hours in Int64(2)...5 { try play("a", by: 1...3, hoursAgo: hours, at: node) }
+    for person in 1...3 {
+      try company.add(person: person)
+      #expect(try tell([event(0, "start")], as: person).status == 204)
     }
-    try company.add(person: 3, level: "kids")
-    try tell([event(0, "start")], as: 3)
     company.pass(seconds: 8)
-    #expect(top(Chart.world) == ["b 1.0"] && top(Chart.nowhere) == ["b 1.0"])
+    #expect(top(Chart.world) == ["b 3.0"] && top(Chart.nowhere) == ["b 3.0"])
+  }
+
+  @Test(arguments: [FeatureLevel.three, .four])
+  func aTitleEntersAChartWithItsThirdAccount(level: FeatureLevel) throws {
+    let node = node(level: level)
+    func titles(_ region: String) -> [String] {
+      company.pass(seconds: 8)
+      let chart = company.shelf.charts[region]
+      return Set(((chart?.top ?? []) + (chart?.trending ?? [])).map(\.videoID)).sorted()
+    }
+    for _ in 0..<3 {
+      try play("a", by: 1...2, at: node)
+      #expect(titles(Chart.world).isEmpty)
+      company.loop.pass(.seconds(3600))
+    }
+    try play("a", by: 3...3, in: "DE", at: node)
+    #expect(titles(Chart.world) == ["a"] && titles("GB").isEmpty && titles("DE").isEmpty)
+    try play("a", by: 4...4, at: node)
+    #expect(titles("GB") == ["a"])
   }
 
   @Test func playsBeyondTheSampleAreNotEvenWritten() throws {
-    node().popularity.sampleSize = 30
+    let node = node()
+    node.popularity.sampleSize = 30
     for part in 0..<3 {
-      try play("a", by: (100 * part + 1)...(100 * part + 100))
+      try play("a", by: (100 * part + 1)...(100 * part + 100), at: node)
       company.pass(seconds: 8)
     }
     let place = try #require(try company.operate(.get, "/charts/GB").json?["top"]?[0])

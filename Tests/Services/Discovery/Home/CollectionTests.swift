@@ -51,9 +51,11 @@ import Web
   }
 
   private func watch(_ id: String, episode: String = "", isCompleted: Bool) throws {
-    try company.cql(
-      "INSERT INTO marquee.bookmarks (profile_id, video_id, episode_id, position_ms, completed, updated_at)"
-        + " VALUES (\(Company.id(1)), '\(id)', '\(episode)', 3000000, \(isCompleted), \(company.now))")
+    for (table, columns) in [("bookmarks", "position_ms, updated_at"), ("viewing_history", "progress_ms, watched_at")] {
+      try company.cql(
+        "INSERT INTO marquee.\(table) (profile_id, video_id, episode_id, completed, \(columns))"
+          + " VALUES (\(Company.id(1)), '\(id)', '\(episode)', \(isCompleted), 3000000, \(company.now))")
+    }
   }
 
   @Test func aCollectionThatChangedSinceItWasReadIsNotReplaced() throws {

@@ -83,6 +83,8 @@ private final class Sources: StatementRunner {
 
   private func watch(_ id: String, percent: Int, episode: String = "") throws {
     try write(
+      "viewing_history", id, "progress_ms, episode_id, watched_at", "\(percent * 60_000), '\(episode)', \(company.now)")
+    try write(
       "bookmarks", id, "position_ms, episode_id, updated_at", "\(percent * 60_000), '\(episode)', \(company.now)")
   }
 
@@ -156,9 +158,6 @@ private final class Sources: StatementRunner {
     }
     for id in ["0-1", "0-2", "1-1", "1-2", "2-1"] { company.shelf.set(rights: nil, isEncoded: true, of: id) }
     for (episode, percent) in viewings {
-      try write(
-        "viewing_history", "t", "progress_ms, episode_id, watched_at",
-        "\(percent * 60_000), '\(episode)', \(company.now)")
       try watch("t", percent: percent, episode: episode)
       _ = try rows()
     }
@@ -193,6 +192,21 @@ private final class Sources: StatementRunner {
     #expect(try company.ask(.get, "home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched F200.")
     #expect(try Set(rows().values.joined()).isDisjoint(with: ["f200", "f202"]))
     #expect(try company.ask(.get, "home/why/none").problem == "no-title")
+  }
+
+  @Test func onlyAViewingMakesARowOrEndsARecommendation() throws {
+    func picks() throws -> [String] {
+      try company.ask(.get, "home/rows/for_you?whole=true").json?.texts("videos") ?? []
+    }
+    learn(["f200", "f201", "f202"])
+    try watch("f200", percent: 100)
+    // A minute each, and a position that was not allowed, which has no row in the history.
+    for id in ["f200", "f201"] { try watch(id, percent: 1) }
+    try write("bookmarks", "f202", "position_ms, updated_at", "3000000, \(company.now)")
+    #expect(try rows().keys.filter { $0.hasPrefix("because") } == ["because_you_watched_f200"])
+    #expect(try Set(picks().prefix(2)) == ["f201", "f202"] && rows()["continue_watching"] == ["f202", "f201", "f200"])
+    try watch("f201", percent: 2)
+    #expect(try !picks().contains("f201"))
   }
 
   @Test func aSmallCatalogueHasTheProductsRows() throws {

@@ -45,18 +45,40 @@ import Web
 
   @Test func oneTrainsAndAllAnswer() throws {
     let (trainer, other) = (node("1", trains: true), node("2", trains: false))
-    try watch(["a", "b"], 1)
+    for person in 1...3 { try watch(["a", "b"], person) }
     company.pass(seconds: 60)
     #expect(
       best(other) == "b" && other.current?.version == 1 && trainer.current?.recommender == other.current?.recommender)
-    for person in 2...3 { try watch(["a", "c"], person) }
+    for person in 4...9 { try watch(["a", "c"], person) }
     // Only the profiles that have changed are read again.
-    for person in 4...9 { try watch(["a", "b"], person, tells: false) }
+    for person in 10...27 { try watch(["a", "b"], person, tells: false) }
     company.pass(seconds: 20)
     #expect(best(other) == "c" && company.bed.rows("SELECT version FROM marquee.recommender_parts") == ["2"])
     #expect(try company.operate(.post, "/recommender/training").status == 202)
     company.pass(seconds: 10)
-    #expect(try best(trainer) == "b" && company.operate(.get, "/recommender").json?["viewings"] == 18)
+    #expect(try best(trainer) == "b" && company.operate(.get, "/recommender").json?["viewings"] == 54)
+  }
+
+  @Test func aTitleIsTiedToOthersOnceThreeAccountsHaveWatchedIt() throws {
+    let trainer = node("1", trains: true)
+    for person in 1...9 { try watch(["a"], person) }
+    // Three profiles of one account, a second account, three plays of ten seconds, and three thumbs.
+    for person in 1...3 {
+      try company.cql(
+        "INSERT INTO marquee.profiles (user_id, profile_id) VALUES (\(Company.id(1)), \(Company.id(person)))")
+    }
+    for person in 1...4 { try watch(["b"], person) }
+    for id in (6...8).map(Company.id) {
+      try company.cql(
+        "INSERT INTO marquee.viewing_history (profile_id, watched_at, video_id, progress_ms)"
+          + " VALUES (\(id), 1, 'b', 10000)")
+      try company.cql("INSERT INTO marquee.title_marks (profile_id, video_id, thumb) VALUES (\(id), 'b', 'up')")
+    }
+    company.pass(seconds: 60)
+    #expect(trainer.current != nil && best(trainer) == nil)
+    try watch(["b"], 5)
+    company.pass(seconds: 20)
+    #expect(best(trainer) == "b")
   }
 
   @Test func aDeadTrainersLeaseRunsOut() throws {
