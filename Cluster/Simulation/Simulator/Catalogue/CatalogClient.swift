@@ -90,7 +90,9 @@ final class CatalogClient {
   private func send(_ request: FetchRequest) throws -> Answer {
     let response = site.wait { try? await $0.fetch.send(request) }
     let text = String(decoding: response?.body ?? [], as: UTF8.self)
-    guard let response, response.status < 500, ![400, 401].contains(response.status) else {
+    // An offline viewing that the profile was not allowed is refused with 400.
+    let isRefusal = text.contains("has not downloaded this title")
+    guard let response, response.status < 500, isRefusal || ![400, 401].contains(response.status) else {
       throw OperatorFailure("\(request.url) has failed: \(text)")
     }
     return Answer(status: response.status, text: text, json: (try? JSON(parsing: response.body)) ?? .null)

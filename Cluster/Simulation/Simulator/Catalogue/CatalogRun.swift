@@ -3,8 +3,10 @@
 // and another viewer go through `ConcurrentChanges`, with hang-ups and power cuts.
 
 import Base
+import Billing
 import Checkers
 import ServicesSchema
+import Web
 
 public final class CatalogRun {
   /// As `--workloads` has it. It runs alone.
@@ -18,6 +20,7 @@ public final class CatalogRun {
   private let client: CatalogClient
   private let editor: SimulatedEditor
   private let viewers: [CatalogViewer]
+  private let audience: CatalogAudience
   private var random: SeededGenerator
   private var report: RunReport
 
@@ -31,6 +34,7 @@ public final class CatalogRun {
     let cluster = SimulatedCluster(seed: seed, swarm: swarm)
     cluster.stressesStorage = false
     if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
+    cluster.configure = { $0.services[BillingSettings.self].provider = .test }
     site = OperatedCluster(cluster)
     client = CatalogClient(site)
     editor = SimulatedEditor(client, seed: seed)
@@ -39,6 +43,7 @@ public final class CatalogRun {
       CatalogViewer(number: 1, level: "teen", country: "GB", plan: "premium", seed: seed),
       CatalogViewer(number: 2, level: "adult", country: "US", plan: "basic", seed: seed),
     ]
+    audience = CatalogAudience(seed: seed)
     random = SeededGenerator(seed: ~seed)
   }
 
@@ -46,6 +51,7 @@ public final class CatalogRun {
     do {
       try prepare()
       for _ in 0..<Self.rounds { try round() }
+      try audience.check(site)
       try ConcurrentChanges(client, seed: report.seed).run()
       try round()
       report.problems += client.uncovered.map { "the route \($0) names a title, but CatalogRun does not ask it" }
@@ -61,7 +67,8 @@ public final class CatalogRun {
 
   private func prepare() throws {
     try site.settle()
-    let statements = ServicesSchema.statements(replication: report.swarm.replication) + viewers.flatMap(\.rows)
+    let statements =
+      ServicesSchema.statements(replication: report.swarm.replication) + viewers.flatMap(\.rows) + audience.rows
     if let refused = site.execute(statements).firstIndex(of: nil) {
       throw OperatorFailure("\(statements[refused]) has failed")
     }
@@ -95,6 +102,7 @@ public final class CatalogRun {
     try viewer.sendFigures(others[0], probe())
     if random.oneIn(8) { try viewer.forget(others[1], probe()) }
     try probe().visit(pick(edited))
+    for id in [edited[0], others[0]] { try audience.watch(id, probe) }
   }
 
   /// At another node, once no date or window is about to take effect or has just done so.
