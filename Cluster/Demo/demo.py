@@ -671,6 +671,7 @@ class Demo:
         secret = ["--secret-file", self.cluster.directory / "token-secret"]
         for window in re.findall("[0-9a-f-]{36}", self.cluster.marquee("licence", "show", VIDEO, *secret)):
             self.cluster.marquee("licence", "remove", VIDEO, window, *secret)
+        self.cluster.marquee("licence", "open", VIDEO, *secret)
 
     def size(self):
         self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from what operations cost on three nodes.")

@@ -229,7 +229,7 @@ def content(user, directory):
         *("collection set top --billboard --name Top --titles new", "collection list", "collection remove top"),
         *("storefront on", "storefront show", "storefront off"),
         *("licence blackout film --territories IE", "licence show film", f"licence remove film {window}"),
-        *("licence take-down film --why test", "licence restore film"),
+        *("licence open film", "licence take-down film --why test", "licence restore film"),
     ):
         user.check(line)
 

@@ -22,12 +22,16 @@ public struct CatalogModel {
     /// By country, and under "" for all others.
     public var minimumAges: [String: Int] = [:]
     public var windows: [Window] = []
+    /// From its first admitting window on, until an editor opens it.
+    public var needsWindow = false
     /// The name of its files; nil without video.
     public var encode: String?
     /// Nil unless it is a series.
     public var episodes: [String]?
     /// It stays one when it leaves its series.
     public var isEpisode = false
+
+    public var isClosed: Bool { needsWindow && windows.allSatisfy(\.isBlackout) }
 
     public init() {}
   }
@@ -115,14 +119,15 @@ public struct CatalogModel {
 
   /// Tries every second within the margin. Windows begin and end on whole seconds.
   private func isLicensed(_ viewer: Viewer, _ item: Item, at now: Int64) -> Bool {
-    guard !item.isTakenDown, !item.windows.isEmpty else { return !item.isTakenDown }
+    guard !item.isTakenDown else { return false }
+    guard item.needsWindow || !item.windows.isEmpty else { return true }
     return stride(from: now - Self.margin, through: now + Self.margin, by: 1000).allSatisfy { moment in
       let applying = item.windows.filter { window in
         let isThere = window.country == nil || window.country == viewer.country
         return (isThere || (window.isBlackout && viewer.country == nil)) && (window.plan ?? viewer.plan) == viewer.plan
           && ((window.start ?? 0)..<(window.end ?? .max)).contains(moment)
       }
-      return !applying.contains(where: \.isBlackout) && (!applying.isEmpty || item.windows.allSatisfy(\.isBlackout))
+      return !applying.contains(where: \.isBlackout) && (!applying.isEmpty || !item.needsWindow)
     }
   }
 }

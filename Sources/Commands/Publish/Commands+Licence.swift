@@ -30,24 +30,32 @@ extension Command {
         ["licence", "add"], "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
         options: window,
         notes:
-          "A title without windows may be played everywhere. Once it has one, it may be played only where a window"
-          + " allows it."
+          "A title that never had a window may be played everywhere. Once it has one, it may be played only where a"
+          + " window allows it."
       ) { try add($0, isBlackout: false) },
       .remote(
         ["licence", "blackout"], "Adds a blackout, which overrides licence windows.", positions: ["VIDEO_ID"],
         options: window
       ) { try add($0, isBlackout: true) },
-      .remote(["licence", "remove"], "Removes a window or blackout by its ID.", positions: ["VIDEO_ID", "WINDOW_ID"]) {
-        arguments in
+      .remote(
+        ["licence", "remove"], "Removes a window or blackout by its ID.", positions: ["VIDEO_ID", "WINDOW_ID"],
+        notes: "Without its last window, a title plays nowhere until you add one or run marquee licence open."
+      ) { arguments in
+        let videoID = arguments.words[0]
         _ = try licence(.delete, "/windows/\(inPath(arguments.words[1]))", arguments)
-        if TitleLicences(response: try licence(.get, "", arguments)).windows.allSatisfy(\.isBlackout) {
-          Console.error(
-            "warning: it has no licence window now, so it may be played everywhere and on every plan;"
-              + " to prevent that, add a window or withdraw it\n")
-        }
+        let isClosed = TitleLicences(response: try licence(.get, "", arguments)).isClosed
         return CommandResult(
-          .object(["video_id": .string(arguments.words[0]), "removed": .string(arguments.words[1])]),
-          "removed from \(arguments.words[0]): \(arguments.words[1])")
+          .object(["video_id": .string(videoID), "removed": .string(arguments.words[1]), "is_closed": .bool(isClosed)]),
+          lines: ["removed from \(videoID): \(arguments.words[1])"] + (isClosed ? [LicenceText.closed] : []))
+      },
+      .remote(
+        ["licence", "open"], "Opens a title whose last window was removed, everywhere and on all plans.",
+        positions: ["VIDEO_ID"]
+      ) { arguments in
+        _ = try licence(.delete, "/closure", arguments)
+        return CommandResult(
+          .object(["video_id": .string(arguments.words[0]), "is_closed": false]),
+          "\(arguments.words[0]) is open everywhere and on all plans; blackouts and a take-down still apply")
       },
       .remote(
         ["licence", "take-down"], "Blocks a title everywhere and ends its active streams.", positions: ["VIDEO_ID"],
@@ -98,9 +106,13 @@ extension Command {
 
 /// A title's rights in text.
 enum LicenceText {
+  static let closed = "it is closed: it plays nowhere until you add a window or run marquee licence open"
+
   static func of(_ rights: TitleLicences) -> String {
-    let text = rights.takenDownAt.map { "taken down \(TextTable.time($0)): \(rights.takenDownWhy ?? "")\n" } ?? ""
-    if rights.windows.isEmpty {
+    var text = rights.takenDownAt.map { "taken down \(TextTable.time($0)): \(rights.takenDownWhy ?? "")\n" } ?? ""
+    if rights.isClosed {
+      text += closed + "\n"
+    } else if rights.windows.isEmpty {
       return text + (text.isEmpty ? "" : "once it is restored, ") + "it has no windows: everywhere, on all plans\n"
     }
     return text + TextTable.lines(rights.windows.map(row)).map { $0 + "\n" }.joined()

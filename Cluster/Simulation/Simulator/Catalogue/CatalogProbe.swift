@@ -39,6 +39,7 @@ struct CatalogProbe {
     let traits = [
       (item.liveFrom ?? 0) > now ? "scheduled" : item.state, item.minimumAges["US"] == nil ? nil : "rated by country",
       item.isDeleted ? "deleted" : nil, item.isTakenDown ? "taken down" : nil, item.windows.isEmpty ? nil : "licensed",
+      item.isClosed ? "closed" : nil,
     ]
     return "\(id) (\(traits.compactMap(\.self).joined(separator: ", ")))"
   }

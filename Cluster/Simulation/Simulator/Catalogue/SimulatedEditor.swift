@@ -53,6 +53,9 @@ final class SimulatedEditor {
     } else if model[id].isTakenDown {
       try ask("restoreForEditors", [id])
       model[id].isTakenDown = false
+    } else if model[id].isClosed, random.oneIn(2) {
+      try ask("openTitleForEditors", [id])
+      model[id].needsWindow = false
     } else {
       try change(id, in: series)
     }
@@ -97,11 +100,7 @@ final class SimulatedEditor {
 
   private func license(_ id: String) throws {
     let last = model[id].windows.last
-    if let last, random.oneIn(2) {
-      try ask("removeWindowForEditors", [id, last.id])
-      model[id].windows.removeLast()
-      return
-    }
+    if last != nil, random.oneIn(2) { return try removeWindow(of: id) }
     var window = CatalogModel.Window()
     window.isBlackout = random.oneIn(4)
     window.country = pick([nil, nil, "US", "GB"])
@@ -115,6 +114,14 @@ final class SimulatedEditor {
     ])
     window.id = try ask("addWindowForEditors", [id], body)["window_id"]?.string ?? ""
     model[id].windows.append(window)
+    if !window.isBlackout { model[id].needsWindow = true }
+    // Few runs would otherwise come to the same title's licence twice.
+    if random.oneIn(5) { try removeWindow(of: id) }
+  }
+
+  private func removeWindow(of id: String) throws {
+    let window = model[id].windows.remove(at: random.below(model[id].windows.count))
+    try ask("removeWindowForEditors", [id, window.id])
   }
 
   private func move(_ id: String, from series: String?) throws {

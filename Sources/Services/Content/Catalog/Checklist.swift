@@ -79,6 +79,7 @@ extension Checklist.Check {
       check.text = "Its licence window has not begun."
       check.atMilliseconds = start
     case .ended: check.text = "Its licence window has ended."
+    case .closed: check.text = "Its last licence window was removed. Add a window, or open it everywhere."
     case .notInPlan(let plans): check.text = "It is licensed only for \(plans.joined(separator: " and "))."
     }
     return check

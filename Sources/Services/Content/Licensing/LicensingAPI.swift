@@ -6,11 +6,13 @@ import Web
 public struct TitleLicences: APIObject, Sendable {
   public static let blank = Self()
   public var windows: [RightsWindow] = []
+  public var isClosed = false
   public var takenDownAt: Int64?
   public var takenDownWhy: String?
 
   public mutating func list(_ field: inout APIFields) {
-    field("windows", &windows, "A title without windows may be shown everywhere.")
+    field("windows", &windows, "A title without windows may be shown everywhere, unless it is closed.")
+    field("is_closed", &isClosed, "Whether its last admitting window was removed, so that it is shown nowhere.")
     field("taken_down_at_ms", &takenDownAt, "Absent unless the title is taken down.")
     field("taken_down_why", &takenDownWhy)
   }

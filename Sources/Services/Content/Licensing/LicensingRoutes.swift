@@ -35,7 +35,8 @@ extension LicensingService: Service {
         let rights = try await self.rights(of: try request.videoID)
         return WebResponse(
           TitleLicences(
-            windows: rights.windows, takenDownAt: rights.takeDown?.atMilliseconds, takenDownWhy: rights.takeDown?.why))
+            windows: rights.editorsWindows, isClosed: rights.isClosed, takenDownAt: rights.takeDown?.atMilliseconds,
+            takenDownWhy: rights.takeDown?.why))
       },
       Route(
         .post, mount.prefix + "/licences/{video_id}/windows", access: mount.changing, listener: mount.listener,
@@ -60,7 +61,8 @@ extension LicensingService: Service {
       Route(
         .delete, mount.prefix + "/licences/{video_id}/windows/{window_id:uuid}", access: mount.changing,
         listener: mount.listener,
-        operation: "removeWindow" + mount.suffix, summary: "Removes a window or a blackout.",
+        operation: "removeWindow" + mount.suffix,
+        summary: "Removes a window or a blackout. Removing the last admitting window closes the title everywhere.",
         answers: [
           (204, "The window was removed."), (400, "window_id is not a UUID."), (404, "The title has no such window."),
           Self.noQuorum,
@@ -71,6 +73,19 @@ extension LicensingService: Service {
         }
         guard try await self.remove(id, of: try request.videoID) else {
           throw Problem(404, "no-window", "The title has no such window")
+        }
+        return WebResponse(204)
+      },
+      Route(
+        .delete, mount.prefix + "/licences/{video_id}/closure", access: mount.changing, listener: mount.listener,
+        operation: "openTitle" + mount.suffix,
+        summary: "Opens a closed title in all countries and on all plans. Blackouts and a take-down still apply.",
+        answers: [(204, "The title is open."), (409, "The title has licence windows."), Self.noQuorum]
+      ) { request in
+        guard try await self.open(try request.videoID) else {
+          throw Problem(
+            409, "windows", "The title has licence windows",
+            "To open it everywhere, first remove them with marquee licence remove.")
         }
         return WebResponse(204)
       },

@@ -43,14 +43,27 @@ public final class LicensingService {
 
   /// - Returns: false where the title has as many as it may.
   func add(_ window: RightsWindow, to videoID: String) async throws(QueryFailure) -> Bool {
-    guard try await rights(of: videoID).windows.count < Self.maxWindows else { return false }
+    guard try await rights(of: videoID).editorsWindows.count < Self.maxWindows else { return false }
     try await session.settle(LicenceTable.add(window, to: videoID))
     return true
   }
 
+  /// Removing the last admitting window closes the title.
   /// - Returns: whether there was one.
   func remove(_ windowID: UUID, of videoID: String) async throws(QueryFailure) -> Bool {
-    try await session.settle(LicenceTable.deleteIfExists(windowID, of: videoID))
+    guard let window = try await rights(of: videoID).editorsWindows.first(where: { $0.id == windowID }) else {
+      return false
+    }
+    let removal = window.isBlackout ? LicenceTable.deleteIfExists : LicenceTable.deleteAndClose
+    return try await session.settle(removal(windowID, videoID))
+  }
+
+  /// Lets a closed title be shown everywhere. Blackouts and a take-down stay.
+  /// - Returns: false if it has an admitting window.
+  func open(_ videoID: String) async throws(QueryFailure) -> Bool {
+    guard try await rights(of: videoID).editorsWindows.allSatisfy(\.isBlackout) else { return false }
+    try await session.settle(LicenceTable.deleteIfExists(RightsWindow.closure.id, of: videoID))
+    return true
   }
 
   /// - Parameter why: nil: it may be shown again.

@@ -51,6 +51,17 @@ public enum LicenceTable {
       "DELETE FROM marquee_strong.licences WHERE video_id = ? AND id = ? IF EXISTS", [.text(videoID), .uuid(windowID)])
   }
 
+  /// As `deleteIfExists`, and stores `RightsWindow.closure` in the same transaction. It does so whether or not other
+  /// windows are left, since those may be removed at the same moment.
+  public static func deleteAndClose(_ windowID: UUID, of videoID: String) -> SimpleStatement {
+    let closure = RightsWindow.closure
+    let delete = deleteIfExists(windowID, of: videoID)
+    return SimpleStatement(
+      "BEGIN BATCH \(delete.text); INSERT INTO marquee_strong.licences (video_id, id, territories, ends_at)"
+        + " VALUES (?, ?, ?, ?); APPLY BATCH",
+      delete.values + [.text(videoID), .uuid(closure.id), .texts(set: closure.territories), .timestamp(closure.endsAt)])
+  }
+
   /// A conditional write. Nil values let the title be shown again.
   public static func takeDown(_ videoID: String, atMilliseconds at: Int64?, why: String?) -> SimpleStatement {
     SimpleStatement(

@@ -1,8 +1,8 @@
 // Where, when and on which plan a title may be shown, as a value that decides: no store, no clock.
 //
-// A title that has no windows is the company's own, and may be shown to everybody. One that has some is shown where one
-// of them admits it. Wherever a viewer may be, each of those countries has to: an account's owner may travel, and an
-// address may lie.
+// A title that never had a window may be shown to everybody. One that has some is shown where one of them admits it.
+// One whose last window was removed is closed, and shown nowhere. Wherever a viewer may be, each of those countries has
+// to admit it: an account's owner may travel, and an address may lie.
 
 import Base
 import Viewers
@@ -24,6 +24,15 @@ public struct RightsWindow: Equatable, Sendable {
 
   /// For everybody, always.
   public init(id: UUID) { self.id = id }
+
+  /// Stored when an admitting window is removed. It has ended, and its country does not exist, so it admits nobody and
+  /// has no effect beside another window. Alone it closes the title, also on nodes of releases that do not know it.
+  public static let closure: RightsWindow = {
+    var window = RightsWindow(id: UUID(high: 0, low: 1))
+    window.territories = ["ZZ"]
+    window.endsAt = 1
+    return window
+  }()
 
   /// Nil where nobody knows the country, and it matters.
   fileprivate func covers(country: String?) -> Bool? {
@@ -60,6 +69,8 @@ public enum LicenceRefusal: Error, Equatable, Sendable {
   case notHere(country: String?)
   case notYet(from: Int64)
   case ended
+  /// Its last admitting window was removed.
+  case closed
   /// These plans have it.
   case notInPlan([String])
 }
@@ -75,11 +86,22 @@ public struct TitleRights: Equatable, Sendable {
   static let skewMilliseconds: Int64 = 10_000
 
   public var takeDown: TakeDown?
+  /// As they are stored, so with `RightsWindow.closure`.
   public var windows: [RightsWindow] = []
+
+  /// The windows and blackouts that editors have added.
+  public var editorsWindows: [RightsWindow] { windows.filter { $0.id != RightsWindow.closure.id } }
+
+  /// Whether its last admitting window was removed, and no editor has opened it since.
+  public var isClosed: Bool {
+    windows.contains { $0.id == RightsWindow.closure.id }
+      && windows.allSatisfy { $0.isBlackout || $0.id == RightsWindow.closure.id }
+  }
 
   /// Why this viewer may not begin to watch; nil: he may.
   public func refusal(of viewer: Viewer, nowMilliseconds: Int64) -> LicenceRefusal? {
     if takeDown != nil { return .takenDown }
+    if isClosed { return .closed }
     let places: [String?] = viewer.countries.isEmpty ? [nil] : viewer.countries
     return places.lazy.compactMap { refusal(in: $0 == Viewer.anywhere ? nil : $0, viewer.plan, nowMilliseconds) }.first
   }
@@ -87,6 +109,7 @@ public struct TitleRights: Equatable, Sendable {
   /// Nil if a window is open, and no blackout covers all of it.
   func refusalOfEverybody(nowMilliseconds now: Int64) -> LicenceRefusal? {
     if takeDown != nil { return .takenDown }
+    if isClosed { return .closed }
     let admitting = windows.filter { !$0.isBlackout }
     let open = admitting.isEmpty ? [RightsWindow(id: .blank)] : admitting.filter { $0.holds(now, now) }
     guard !open.isEmpty else {
@@ -155,6 +178,10 @@ extension LicenceRefusal: ProblemConvertible {
         detail: "Your country is unknown. Set it in your account. If it is set, a proxy did not pass on your address.")
     case .notYet(let from): refused("not-yet", "The title is not available yet", ("from_ms", from))
     case .ended: refused("ended", "The title is no longer available")
+    case .closed:
+      refused(
+        "ended", "The title is no longer available",
+        detail: "Its last licence window was removed. An editor can add one, or run marquee licence open.")
     case .notInPlan(let plans):
       refused(
         "plan", "Your plan does not include the title",

@@ -59,24 +59,28 @@ export function licences(id, onRightsChange, signal, saved) {
   /** @param {Json} window */
   function remove(window) {
     const isLast = !window.is_blackout && windows.filter(other => !other.is_blackout).length === 1
-    const effect = isLast ? " It is the last one, so the title may then be shown everywhere." : ""
+    const effect = isLast ? " It is the last one, so the title will then play nowhere." : ""
     prompt("Remove this window", h("p", `${windowScope(window)}. ${period(window)}.${effect}`), "Remove the window",
       () => ask("DELETE", `${route}/windows/${window.window_id}`).then(onChange), {isDanger: true})
   }
   const takeDown = () => askToTakeDown(id, saved(), onChange)
+  const open = () => prompt("Open the title everywhere", h("p", "It will play in all countries and on all plans."),
+    "Open it", () => ask("DELETE", `${route}/closure`).then(onChange), {isDanger: true})
   /** @param {Json} rights */
   function draw(rights) {
     windows = rights.windows
     const isDown = rights.taken_down_at_ms !== undefined
     return [
       isDown && h("p.alert", `Taken down on ${moment(rights.taken_down_at_ms)}: `, h("bdi", rights.taken_down_why)),
+      rights.is_closed && h("p.alert", "Closed: it plays nowhere until you add a window or open it everywhere."),
       table("Licence windows", [
         textColumn("Where", window => `${window.is_blackout ? "Blackout: " : ""}${windowScope(window)}`),
         textColumn("When", period),
         numberColumn("Action", window => may("licensing")
           && button("Remove", windowScope(window), () => remove(window), {key: window.window_id})),
-      ], windows, "It has no window, so it may be shown everywhere."),
+      ], windows, rights.is_closed ? "It has no window." : "It has no window, so it may be shown everywhere."),
       may("licensing") ? h(".actions", button("Add a window", "", () => addWindow(route, onChange)),
+        rights.is_closed && button("Open everywhere", "", open),
         isDown ? button("Undo the take-down", "", () => ask("DELETE", `${route}/take-down`).then(onChange))
           : button("Take down", "", takeDown)) : hint("Changing licences needs the role licensing."),
     ]

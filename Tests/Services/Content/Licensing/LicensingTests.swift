@@ -66,6 +66,41 @@ import World
     #expect(try refusal(country: "FR") == nil)
   }
 
+  private func addWindow(_ json: String) throws -> String {
+    try #require(try ask(.post, "/windows", json).json?["window_id"]?.string)
+  }
+
+  @Test func removingTheLastWindowClosesATitleUntilItIsOpened() throws {
+    let british = try addWindow(#"{"territories":["GB"]}"#)
+    let irish = try addWindow(#"{"territories":["IE"]}"#)
+    #expect(try ask(.delete, "/windows/\(irish)").status == 204)
+    #expect(try refusal(country: "GB") == nil && refusal(country: "IE") == .notHere(country: "IE"))
+    #expect(try ask(.delete, "/closure").status == 409 && ask(.get, "").json?["is_closed"] == false)
+    #expect(try ask(.delete, "/windows/\(british)").status == 204)
+    #expect(try ask(.delete, "/windows/\(RightsWindow.closure.id)").problem == "no-window")
+    for country in ["GB", "US", nil] { #expect(try refusal(country: country) == .closed) }
+    #expect(try ask(.get, "").json?["is_closed"] == true && ask(.get, "").json?["windows"] == .array([]))
+    let american = try addWindow(#"{"territories":["US"]}"#)
+    #expect(try refusal(country: "US") == nil && refusal(country: "GB") == .notHere(country: "GB"))
+    #expect(try ask(.delete, "/windows/\(american)").status == 204 && refusal(country: "US") == .closed)
+    #expect(try ask(.delete, "/closure").status == 204 && refusal(country: "US") == nil)
+  }
+
+  @Test func removingABlackoutOrNoWindowClosesNothing() throws {
+    let blackout = try addWindow(#"{"is_blackout":true}"#)
+    #expect(
+      try ask(.delete, "/windows/\(blackout)").status == 204 && ask(.delete, "/windows/\(blackout)").status == 404)
+    #expect(try refusal(country: "US") == nil)
+  }
+
+  /// An earlier release takes the closure for an ordinary window.
+  @Test func theClosureAdmitsNobodyAsAWindow() throws {
+    var window = RightsWindow.closure
+    window.id = UUID(high: 1, low: 1)
+    _ = try site.loop.run { [window] in try await self.service.add(window, to: "80100172") }
+    for country in ["GB", "ZZ", nil] { #expect(try refusal(country: country) != nil) }
+  }
+
   /// Lets only as much time pass as the response takes.
   private func takeDown() throws -> Int? {
     let head = try Site.head(
