@@ -63,7 +63,7 @@ import World
     #expect(try refusal(country: "FR", from: "81.2.69.142") == .notHere(country: "FR"))
     #expect(try ask(.delete, "/windows/\(id)").status == 204)
     #expect(try ask(.delete, "/windows/\(id)").problem == "no-window")
-    #expect(try refusal(country: "FR") == nil)
+    #expect(try refusal(country: "FR") == .closed)
   }
 
   private func addWindow(_ json: String) throws -> String {
