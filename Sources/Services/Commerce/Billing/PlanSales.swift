@@ -47,7 +47,11 @@ final class PlanSales: PlanSeller {
   }
 
   func stampedPlan(of account: UUID) async throws -> StampedPlan? {
-    try await store.stampedStanding(of: account).map { StampedPlan(terms: $0.standing.summary?.terms, stamp: $0.stamp) }
+    guard let (standing, stamp) = try await store.stampedStanding(of: account) else { return nil }
+    var plan = StampedPlan(terms: standing.summary?.terms, stamp: stamp)
+    guard standing.terms != nil else { return plan }
+    plan.billingCountry = standing.country
+    return plan
   }
 
   func nextCharge(of account: UUID) async throws -> NextCharge? { try await store.read(account).books.nextCharge }

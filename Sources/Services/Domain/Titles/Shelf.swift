@@ -106,8 +106,13 @@ public final class Shelf {
     return viewer(profile, plan: profile.plan, country: profile.country, address: request.host)
   }
 
-  public func viewer(_ profile: Profile, plan: Plan, country: String?, address: String) -> Viewer {
-    Viewer(plan: plan, countries: [country, self.country(address)], maturity: Maturity(level: profile.maturityLevel))
+  /// - Parameter billingCountry: counts if the IP address has no country.
+  public func viewer(
+    _ profile: Profile, plan: Plan, country: String?, address: String, billingCountry: String? = nil
+  ) -> Viewer {
+    Viewer(
+      plan: plan, countries: [country, self.country(address) ?? billingCountry],
+      maturity: Maturity(level: profile.maturityLevel))
   }
 
   /// Says of titles' numbers whether the viewer is shown them now. Good until the loop goes on.

@@ -105,7 +105,10 @@ public struct PlanCell {
 /// What an account is granted, by a serial read. Billing is read at the same time, to save a round trip.
 public struct Payer {
   public let entitlement: Entitlement
+  /// The account's, which its owner may change at will.
   public let country: String?
+  /// It counts where the IP address has no country.
+  public let billingCountry: String?
 
   /// - Throws: as `PlanCell`.
   public init(
@@ -115,10 +118,11 @@ public struct Payer {
     let plan =
       seller?.supportsOwnPlans == true ? world.spawner.begin { try await seller?.stampedPlan(of: userID) } : nil
     let cell = try await PlanCell(userID, session, reading: .serial, seller: seller, withholdsPlans: withholdsPlans)
-    var known: Entitlement?
-    if let plan { known = cell.entitlement(by: try await plan.result().get(), readAtMicroseconds: began) }
+    let sold = try await plan?.result().get() ?? nil
+    let known = plan == nil ? nil : cell.entitlement(by: sold, readAtMicroseconds: began)
     entitlement = try await cell.entitlement(known: known)
     country = cell.country
+    billingCountry = sold?.billingCountry
   }
 }
 

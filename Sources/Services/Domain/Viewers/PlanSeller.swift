@@ -37,6 +37,8 @@ public struct StampedPlan {
   public var terms: PlanTerms?
   /// The write time that this plan's tier has, or will get, in `users.subscription`.
   public var stamp: Int64
+  /// Where the subscription is billed (ISO 3166). Nil unless one is running.
+  public var billingCountry: String?
 
   public init(terms: PlanTerms?, stamp: Int64) {
     self.terms = terms

@@ -109,7 +109,8 @@ public final class OutageStartService: Service {
     }
     let payer = try await Payer(
       start.userID, session.strong, seller: seller, withholdsPlans: withholdsPlans, world: world)
-    let viewer = Viewer(plan: payer.entitlement.limits.tier, countries: [payer.country, start.country])
+    let viewer = Viewer(
+      plan: payer.entitlement.limits.tier, countries: [payer.country, start.country ?? payer.billingCountry])
     for case let id? in [stream.videoID, shelf.series(of: stream.videoID)] {
       let rights = try await session.strong.read(LicenceTable.rights(of: id))
       if let refusal = rights.refusal(of: viewer, nowMilliseconds: TimeUUIDs.milliseconds(of: stream.id) ?? 0) {

@@ -81,7 +81,9 @@ struct PlaybackGrants {
     let account = try await payer.result().get()
     restrictions.rights = try await rights.result().get()
     let plan = account.entitlement
-    let viewer = shelf.viewer(profile, plan: plan.limits.tier, country: account.country, address: client.address)
+    let viewer = shelf.viewer(
+      profile, plan: plan.limits.tier, country: account.country, address: client.address,
+      billingCountry: account.billingCountry)
     let terms = Terms(
       title: title, restrictions: restrictions, viewer: viewer, plan: plan,
       preferences: try? await preferred.result().get())
