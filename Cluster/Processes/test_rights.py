@@ -1,11 +1,15 @@
 """What a subscriber may play and keep, when windows, countries and plans change."""
 
 import json
+import time
 
 import harness
 from billing import CONFIGURATION, Customer
+from cluster import wait_until
 from test_accounts import ask
 from test_plans import add_films, operate
+
+DAY_MS = 86_400_000
 
 
 class Subscriber:
@@ -42,3 +46,25 @@ def test_a_removed_window_or_a_declared_country_opens_no_title(directory):
         assert "closed" in operate(cluster, "licence", "show", "film")
         operate(cluster, "licence", "open", "film")
         assert ada.statuses("film") == {200}
+
+
+def test_a_download_ends_with_the_plan(directory):
+    def expiries():
+        return [download["expires_at_ms"] for download in ada.ask("GET", "/downloads")[1]["downloads"]]
+
+    def days_left(expiry):
+        return (expiry - time.time() * 1000) / DAY_MS
+
+    with harness.running_cluster(directory, configuration=CONFIGURATION) as cluster:
+        operate(cluster, "schema", "apply")
+        add_films("film")
+        ada = Subscriber()
+        granted = ada.start("/downloads", "film")[1]["expires_at_ms"]
+        assert days_left(granted) > 29 and expiries() == [granted]
+        ada.billing.do("POST", "/subscription/withdrawal", {})
+        wait_until(lambda: expiries() == [], 20, "the withdrawal ends the download")
+
+        operate(cluster, "billing", "grant", "ada@example.org", "premium", "2", "--reason", "a review copy")
+        wait_until(lambda: ada.start("/downloads", "film")[0] == 200, 20, "the granted plan allows downloads")
+        assert 0.9 < days_left(expiries()[0]) < 2.1
+        assert expiries() == [ada.start("/downloads", "film")[1]["expires_at_ms"]]

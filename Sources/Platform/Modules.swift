@@ -190,8 +190,12 @@ final class Assembly {
   }()
 
   private lazy var streamChecks = StreamChecks(streams: streams, downloads: downloads, clock: world.clock)
-  private lazy var downloads = Downloads(
-    store: accountStore, session: session, takeDowns: takeDowns, shelf: shelf, clock: world.clock)
+  private lazy var downloads: Downloads = {
+    let rules = DownloadRules(
+      session: session.strong, shelf: shelf, titles: catalog, takeDowns: takeDowns, seller: billing?.seller,
+      world: world)
+    return Downloads(store: accountStore, session: session, rules: rules, clock: world.clock)
+  }()
 
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,

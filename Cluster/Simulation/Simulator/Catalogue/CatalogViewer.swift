@@ -16,6 +16,11 @@ final class CatalogViewer {
     let at: Int64
   }
 
+  private struct Download {
+    let id: String
+    let expiry: Int64
+  }
+
   private static let downloadMilliseconds: Int64 = 30 * 86_400_000
 
   let rows: [String]
@@ -29,8 +34,8 @@ final class CatalogViewer {
   /// By series.
   private var bookmarks: [String: Bookmark] = [:]
   private var usesHeartbeat = false
-  /// Download IDs by video ID.
-  private var downloads: [String: String] = [:]
+  /// By video ID, as long as they are listed.
+  private var downloads: [String: Download] = [:]
 
   init(number: Int, level: String, country: String, plan: String, seed: UInt64) {
     account = ViewerAccount(number: number)
@@ -230,15 +235,10 @@ final class CatalogViewer {
 
   func download(_ id: String, _ probe: CatalogProbe) throws {
     let model = probe.model
-    let listed =
-      try ask(probe, "downloads", query: nil).json["downloads"]?.array?.compactMap { $0["video_id"]?.string } ?? []
-    for id in listed {
-      let isTakenDown = model[id].isTakenDown || model[model.series(of: id) ?? id].isTakenDown
-      try probe.expect(!isTakenDown, "a download of \(id) outlasts its take-down")
-    }
+    try checkDownloads(probe)
     let answer =
-      if listed.contains(id), let known = downloads[id] {
-        try ask(probe, "renewDownload", known, body: .object([]))
+      if let known = downloads[id] {
+        try ask(probe, "renewDownload", known.id, body: .object([]))
       } else {
         try ask(probe, "download", body: request(for: id))
       }
@@ -248,10 +248,28 @@ final class CatalogViewer {
     try probe.expect(answer, "a download of \(probe.described(id))", isGranted: isAllowed)
     guard let expiry = answer.json["expires_at_ms"]?.integer else { return }
     let played = answer.json["episode"]?["episode_id"]?.string ?? id
-    downloads[played] = answer.json["download_id"]?.string
+    downloads[played] = Download(id: answer.json["download_id"]?.string ?? "", expiry: expiry)
     let end = model.end(viewer, played, after: probe.now) ?? .max
     try probe.expect(expiry <= end, "a download of \(played) outlasts its licence")
     try probe.expect(expiry >= min(end, probe.now + Self.downloadMilliseconds), "a download of \(played) ends early")
+  }
+
+  /// The list has the downloads that the viewer may still play, and no others.
+  private func checkDownloads(_ probe: CatalogProbe) throws {
+    var expiries: [String: Int64] = [:]
+    for listed in try ask(probe, "downloads", query: nil).json["downloads"]?.array ?? [] {
+      let id = listed["video_id"]?.string ?? ""
+      let expiry = listed["expires_at_ms"]?.integer ?? .max
+      let end = probe.model.end(viewer, id, after: probe.now) ?? .max
+      try probe.expect(probe.model.plays(viewer, id, at: probe.now), "a download of \(id) outlasts the right to it")
+      try probe.expect(expiry <= end, "a listed download of \(id) outlasts its licence")
+      expiries[id] = expiry
+    }
+    for (id, known) in downloads.sorted(by: { $0.key < $1.key }) where expiries[id] == nil {
+      let isOver = known.expiry <= probe.client.now || !probe.model.plays(viewer, id, at: probe.now)
+      try probe.expect(isOver, "a download of \(id) has ended without a cause")
+      downloads[id] = nil
+    }
   }
 
   private func request(for id: String) -> JSON {

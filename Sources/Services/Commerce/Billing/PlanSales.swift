@@ -51,6 +51,11 @@ final class PlanSales: PlanSeller {
     var plan = StampedPlan(terms: standing.summary?.terms, stamp: stamp)
     guard standing.terms != nil else { return plan }
     plan.billingCountry = standing.country
+    if standing.subscription?.endDay != nil {
+      var books = Books(prices: try await store.prices.displayedBook(), nowMilliseconds: clock.wallMilliseconds)
+      books.standing = standing
+      plan.endMilliseconds = books.endMilliseconds
+    }
     return plan
   }
 

@@ -57,6 +57,11 @@ public struct Books {
     return day.start(in: market?.zone) - aheadMilliseconds + delayMilliseconds
   }
 
+  /// The start of the subscription's `endDay`, in milliseconds since 1970.
+  public var endMilliseconds: Int64? {
+    standing.subscription?.endDay.map { $0.start(in: market?.zone) - aheadMilliseconds }
+  }
+
   /// Only while it has no subscription, and none on its way.
   public mutating func move(to country: String?) {
     guard pending == nil, standing.subscription?.state ?? .cancelled == .cancelled else { return }

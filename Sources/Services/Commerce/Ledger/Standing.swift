@@ -78,6 +78,13 @@ public struct Subscription: StoredObject, Sendable {
     !isEnding && pauseMonths == 0 && (state == .trial || state == .active || (state == .paused && !isUnpaid))
   }
 
+  /// The first day without access, if it is live and will end or pause instead of renewing.
+  public var endDay: Day? {
+    guard isLive, isEnding || pauseMonths > 0 else { return nil }
+    // While a payment is overdue, `nextDay` is only that of the next attempt.
+    return state == .pastDue ? max(until, nextDay) : nextDay
+  }
+
   /// Whether its people may watch.
   public var isLive: Bool { [.trial, .active, .pastDue].contains(state) }
 

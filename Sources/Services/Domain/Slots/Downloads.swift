@@ -5,7 +5,6 @@
 import AccountRecords
 import Base
 import Sessions
-import Titles
 import Web
 import World
 
@@ -13,7 +12,7 @@ import World
 public protocol DownloadSlots {
   func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download
   func find(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> Download
-  func end(_ id: UUID, of userID: UUID) async throws
+  func endIfForbidden(_ download: Download, of userID: UUID) async throws
 }
 
 /// Loop-bound.
@@ -25,15 +24,13 @@ public final class Downloads: DownloadSlots {
 
   private let store: AccountStore
   private let session: AvailableSession
-  private let takeDowns: TakeDowns
-  private let shelf: Shelf
+  private let rules: DownloadRules
   private let clock: any Clock
 
-  public init(store: AccountStore, session: AvailableSession, takeDowns: TakeDowns, shelf: Shelf, clock: any Clock) {
+  public init(store: AccountStore, session: AvailableSession, rules: DownloadRules, clock: any Clock) {
     self.store = store
     self.session = session
-    self.takeDowns = takeDowns
-    self.shelf = shelf
+    self.rules = rules
     self.clock = clock
   }
 
@@ -90,18 +87,10 @@ public final class Downloads: DownloadSlots {
     }
     guard let row = rows?.first else { return 0 }
     let id: UUID = try row.required("download_id")
-    guard let download = try await store.read(row.required("user_id")).downloads.first(where: { $0.id == id }),
-      try await !isRevoked(download)
-    else { return 0 }
+    let userID: UUID = try row.required("user_id")
+    let stored = try await store.read(userID).downloads.filter { $0.id == id }
+    guard let download = try await rules.allowed(stored, of: userID).first else { return 0 }
     return min(download.expiresMilliseconds, download.fetchUntilMilliseconds) / 1000
-  }
-
-  private func isRevoked(_ download: Download) async throws -> Bool {
-    do { try await takeDowns.check(download.videoID) } catch LicenceRefusal.takenDown { return true }
-    // The shelf may not have caught up with a download of the last seconds.
-    let grantedAt = download.fetchUntilMilliseconds - Download.fetchMilliseconds
-    guard shelf.isWhole, clock.wallMilliseconds > grantedAt + AccountStore.skewMilliseconds else { return false }
-    return !shelf.decision(on: download.videoID, for: nil).isReleased
   }
 
   /// What the device that asks keeps by this id, also where its time has run out.
@@ -124,12 +113,28 @@ public final class Downloads: DownloadSlots {
     }
   }
 
-  /// Ends those that nobody may watch any more. A device deletes the downloads that are not listed.
+  /// For a download whose renewal was refused.
+  public func endIfForbidden(_ download: Download, of userID: UUID) async throws {
+    guard try await rules.allowed([download], of: userID, trustsShelf: false).isEmpty else { return }
+    try await end([download], of: userID)
+  }
+
+  /// Ends those that are no longer allowed. A device deletes the downloads that are not listed.
   public func kept(_ userID: UUID) async throws -> [Download] {
-    var kept: [Download] = []
-    for download in try await store.read(userID).downloads where isLive(download) {
-      if try await isRevoked(download) { try await end(download.id, of: userID) } else { kept.append(download) }
+    let live = try await store.read(userID).downloads.filter(isLive)
+    let allowed = try await rules.allowed(live, of: userID)
+    try await end(live.filter { download in !allowed.contains { $0.id == download.id } }, of: userID)
+    return allowed
+  }
+
+  /// Spares one that was renewed since it was read.
+  private func end(_ forbidden: [Download], of userID: UUID) async throws {
+    guard !forbidden.isEmpty else { return }
+    try await store.change(userID) { record in
+      let unchanged = record.downloads.filter { stored in
+        forbidden.contains { $0.id == stored.id && $0.fetchUntilMilliseconds == stored.fetchUntilMilliseconds }
+      }
+      return ((), unchanged.flatMap { AccountStore.giveBack($0, of: userID) })
     }
-    return kept
   }
 }

@@ -104,11 +104,16 @@ public struct PlanCell {
 
 /// What an account is granted, by a serial read. Billing is read at the same time, to save a round trip.
 public struct Payer {
+  /// How much longer a plan is taken to last if its end has come, but billing has not yet ended it.
+  private static let overdueMilliseconds: Int64 = 3_600_000
+
   public let entitlement: Entitlement
   /// The account's, which its owner may change at will.
   public let country: String?
   /// It counts where the IP address has no country.
   public let billingCountry: String?
+  /// When the plan ends, in milliseconds since 1970; `.max` if that is not known. It is always in the future.
+  public let planEndMilliseconds: Int64
 
   /// - Throws: as `PlanCell`.
   public init(
@@ -123,6 +128,9 @@ public struct Payer {
     entitlement = try await cell.entitlement(known: known)
     country = cell.country
     billingCountry = sold?.billingCountry
+    let end = sold?.endMilliseconds ?? .max
+    let now = world.clock.wallMilliseconds
+    planEndMilliseconds = end > now ? end : now + Self.overdueMilliseconds
   }
 }
 

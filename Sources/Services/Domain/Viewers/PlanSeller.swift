@@ -39,6 +39,8 @@ public struct StampedPlan {
   public var stamp: Int64
   /// Where the subscription is billed (ISO 3166). Nil unless one is running.
   public var billingCountry: String?
+  /// When a running subscription ends or pauses, in milliseconds since 1970. Nil if it renews.
+  public var endMilliseconds: Int64?
 
   public init(terms: PlanTerms?, stamp: Int64) {
     self.terms = terms

@@ -41,7 +41,9 @@ struct SlotRoutes {
     [
       Route(
         .get, "/api/v1/downloads", access: .account, operation: "downloads",
-        summary: "Lists the downloads on the account's devices.",
+        summary:
+          "Lists the downloads on the account's devices, and ends those that the plan, a rating or a licence no longer"
+          + " allows. A device must delete what is not listed, and honour an earlier expires_at_ms.",
         answers: [(200, "The downloads."), noQuorum],
         result: .response(APIList<Download>.self)
       ) { request in WebResponse(APIList(try await downloads.kept(request.account.userID))) },

@@ -35,9 +35,6 @@ private struct DownloadAnswer: APIObject {
 
 /// Loop-bound.
 struct DownloadRoutes {
-  /// The problems that end a download at its renewal.
-  private static let endings = ["taken-down", "no-title", "ended"]
-
   let grants: PlaybackGrants
   let writer: ManifestWriter
   let decisions: DecisionLog
@@ -55,7 +52,8 @@ struct DownloadRoutes {
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
         videoID: grant.feature.playedID, profileID: client.profile.id)
       let now = clock.wallMilliseconds
-      download.expiresMilliseconds = grant.permit.end(atLatest: now + Download.lifetimeMilliseconds)
+      let limit = min(now + Download.lifetimeMilliseconds, grant.planEndMilliseconds)
+      download.expiresMilliseconds = grant.permit.end(atLatest: limit)
       // Older nodes cannot extend a download's URLs, so those must last by themselves.
       let isChecked = featureLevel().allows(.checkedDownloads)
       let seconds = min(Download.fetchMilliseconds, download.expiresMilliseconds - now) / 1000
@@ -66,7 +64,7 @@ struct DownloadRoutes {
     }
   }
 
-  /// Asks all anew. What is gone for good gives its place back.
+  /// A refusal need not end the download: the device may be abroad, or another profile may be asking.
   private func renewDownload(_ id: UUID, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
     let kept = try await downloads.find(id, of: account.userID, sessionID: account.sessionID)
@@ -74,7 +72,7 @@ struct DownloadRoutes {
     let device = PlayerDevice(
       type: kept.device, drmCapabilities: renewal.drmCapabilities, encryptionSchemes: renewal.encryptionSchemes)
     do { return try await download(ManifestRequest(videoID: kept.videoID, device: device), request) } catch {
-      if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account.userID) }
+      if (402...404).contains(Problem(error).status) { try await downloads.endIfForbidden(kept, of: account.userID) }
       throw error
     }
   }
@@ -90,8 +88,8 @@ struct DownloadRoutes {
       Route(
         .post, "/api/v1/downloads", access: .profile, whenSignedOut: .signedOut, operation: "download",
         summary:
-          "Licenses a title to a device for offline viewing, for 30 days or until its licence window ends. The media"
-          + " URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
+          "Licenses a title to a device for offline viewing, for 30 days or until its licence or the plan ends. The"
+          + " media URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
         body: .request(ManifestRequest.self),
         answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
         result: .response(DownloadAnswer.self)
@@ -102,7 +100,7 @@ struct DownloadRoutes {
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
         summary:
-          "Renews a download for up to 30 days. If the title is gone or its licence has ended, so does the download.",
+          "Renews a download for up to 30 days. It ends if its profile may no longer play it in the account's country.",
         body: .request(DownloadRenewal.self),
         answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
         result: .response(DownloadAnswer.self)

@@ -37,6 +37,8 @@ struct PlaybackGrant {
   let permit: WatchPermit
   let viewer: Viewer
   let plan: Entitlement
+  /// As `Payer` has it.
+  let planEndMilliseconds: Int64
   let encode: EncodeRow
   let dashPath: String
   let hlsPath: String

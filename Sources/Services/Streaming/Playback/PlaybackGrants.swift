@@ -15,7 +15,7 @@ struct PlaybackGrants {
     let title: Title
     let restrictions: Restrictions
     let viewer: Viewer
-    let plan: Entitlement
+    let payer: Payer
     let preferences: Preferences?
   }
 
@@ -80,12 +80,11 @@ struct PlaybackGrants {
     }
     let account = try await payer.result().get()
     restrictions.rights = try await rights.result().get()
-    let plan = account.entitlement
     let viewer = shelf.viewer(
-      profile, plan: plan.limits.tier, country: account.country, address: client.address,
+      profile, plan: account.entitlement.limits.tier, country: account.country, address: client.address,
       billingCountry: account.billingCountry)
     let terms = Terms(
-      title: title, restrictions: restrictions, viewer: viewer, plan: plan,
+      title: title, restrictions: restrictions, viewer: viewer, payer: account,
       preferences: try? await preferred.result().get())
     guard let progress else {
       let feature = Feature(title: title, resumeMilliseconds: try row?.bookmark.resumeMilliseconds ?? 0)
@@ -152,8 +151,9 @@ struct PlaybackGrants {
     let permit = try WatchDecision(terms.restrictions, part, for: terms.viewer, at: now).permit()
     guard let encode, let dash = try encode.dashPath, let hls = try encode.hlsPath else { throw WatchRefusal.noVideo }
     return PlaybackGrant(
-      feature: feature, permit: permit, viewer: terms.viewer, plan: terms.plan, encode: encode, dashPath: dash,
-      hlsPath: hls, preferences: terms.preferences)
+      feature: feature, permit: permit, viewer: terms.viewer, plan: terms.payer.entitlement,
+      planEndMilliseconds: terms.payer.planEndMilliseconds, encode: encode, dashPath: dash, hlsPath: hls,
+      preferences: terms.preferences)
   }
 
   private func beginReadingEpisode(_ id: String, _ session: AvailableSession) -> EpisodeReads {

@@ -16,8 +16,7 @@ import {erase, insert, update} from "./storage.js"
 /** A clock that is set back by more than this would extend a download. */
 const MAX_SETBACK_MILLISECONDS = 2 * 3_600_000
 const GONE = ["taken-down", "no-title", "no-episode"]
-/** Other refusals, such as one for the territory on a journey, leave a download valid until its date. */
-const REVOKED = ["no-download", "no-plan", "plan", "plan-downloads", "ended", "maturity"]
+const REVOKED = ["no-download", "no-plan", "plan-downloads"]
 
 /** @param {string} profileID @param {string} key */
 export const positionName = (profileID, key) => `position ${profileID} ${key}`
@@ -87,7 +86,20 @@ export async function renew({key, id}, profile_id) {
     if (GONE.includes(problem.kind)) await erase(key)
     else if (REVOKED.includes(problem.kind)) await expire(key)
     else if (problem.isPassing) throw problem
+    else await followList(key, id, listed => problem.kind !== "maturity" || listed.profile_id === profile_id)
   }
+}
+
+/**
+ * After a refusal that may only be due to a journey, the server's list says whether a download is still valid.
+ * @param {string} key @param {string} id @param {(listed: any) => boolean} suitsProfile
+ */
+async function followList(key, id, suitsProfile) {
+  /** @type {{downloads: {download_id: string, expires_at_ms: number}[]}} */
+  const {downloads} = await ask("GET", "/downloads", undefined, {needsQuorum: true})
+  const listed = downloads.find(one => one.download_id === id)
+  if (listed && suitsProfile(listed)) await update(key, ({skew}) => ({expiresAt: listed.expires_at_ms - skew}))
+  else await expire(key)
 }
 
 /** Frees its place in the plan's limit, now or when the network is back. @param {string} id */

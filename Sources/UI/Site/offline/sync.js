@@ -62,11 +62,12 @@ async function reviewLicences() {
   const all = await readAll()
   const own = await ownDownloads()
   if (!all.length) return
-  /** @type {[{downloads: {download_id: string}[]}, {profiles: {profile_id: string}[]}]} */
+  /** @type {[{downloads: {download_id: string, expires_at_ms: number}[]}, {profiles: {profile_id: string}[]}]} */
   const [{downloads}, {profiles}] = await Promise.all([list("/downloads"), list("/profiles")])
   for (const download of own.filter(one => one.state === "ready")) {
-    const isListed = downloads.some(one => one.download_id === download.id)
-    if (!isListed || Date.now() - download.renewedAt > RENEW_MILLISECONDS) await renew(download, profile)
+    const listed = downloads.find(one => one.download_id === download.id)
+    const hasChanged = !listed || listed.expires_at_ms - download.skew < download.expiresAt
+    if (hasChanged || Date.now() - download.renewedAt > RENEW_MILLISECONDS) await renew(download, profile)
   }
   // Nobody could remove the downloads of a deleted profile.
   for (const download of all) {

@@ -39,6 +39,22 @@ final class Letterbox: Mailer {
   }
 }
 
+/// The catalogue's store, which agrees with the shelf unless a test says otherwise.
+final class ShelvedTitles: TitleSource {
+  private let shelf: Shelf
+  var newer: [String: Title] = [:]
+  var isDown = false
+
+  init(_ shelf: Shelf) { self.shelf = shelf }
+
+  func title(holding id: String) throws -> Title? { try entry(shelf.series(of: id) ?? id) }
+
+  func entry(_ id: String) throws -> Title? {
+    if isDown { throw QueryFailure.request(.unavailable(.one, required: 1, alive: 0)) }
+    return newer[id] ?? shelf[id]?.card?.title
+  }
+}
+
 final class AccountBed {
   let letterbox = Letterbox()
   let brand: Brand
@@ -52,6 +68,8 @@ final class AccountBed {
   let streams: Streams
   let shelf: Shelf
   let takeDowns: TakeDowns
+  let titles: ShelvedTitles
+  let downloadRules: DownloadRules
   let downloads: Downloads
   let service: AccountService
   private let clock: TestClock
@@ -86,7 +104,10 @@ final class AccountBed {
       takeDowns: takeDowns,
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
       outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil, clock: clock)
-    downloads = Downloads(store: store, session: available, takeDowns: takeDowns, shelf: shelf, clock: loop.clock)
+    titles = ShelvedTitles(shelf)
+    downloadRules = DownloadRules(
+      session: strong, shelf: shelf, titles: titles, takeDowns: takeDowns, seller: seller, world: loop.world)
+    downloads = Downloads(store: store, session: available, rules: downloadRules, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
     passwords = Passwords(store: store, world: loop.world, configuration: cheap)

@@ -25,6 +25,7 @@ import World
   }
 
   private func download(_ video: String, on device: SiteAnswer?) throws -> Download {
+    #expect(bed.bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('\(video)')") == "")
     var sessionID: UUID?
     if let device { sessionID = try #require(device.json?["session_id"]?.string.flatMap(UUID.init)) }
     return Download(
@@ -87,6 +88,112 @@ import World
     default: bed.pass(.seconds(86_400))
     }
     #expect(try secondsLeft() <= 0)
+  }
+
+  /// The profile is a teenager's in Britain. It keeps the episodes a and b of the series s.
+  private func keepEpisodes() throws -> Download {
+    bed.pass(.seconds(1))
+    cql("UPDATE marquee.users SET country = 'GB' WHERE user_id = \(userID)")
+    set(level: "teen")
+    var series = Title(id: "s", title: "S")
+    series.rating = "PG-13"
+    series.episodes = [
+      .init(season: 1, number: 1, id: "a", title: "A"), .init(season: 1, number: 2, id: "b", title: "B"),
+    ]
+    bed.shelf.set(series, as: "s")
+    for id in ["a", "b"] { bed.shelf.set(rights: nil, isEncoded: true, of: id) }
+    bed.shelf.isWhole = true
+    let first = try keep("a", on: television)
+    _ = try keep("b", on: television)
+    #expect(try listed(television) == ["a", "b"])
+    return first
+  }
+
+  private func cql(_ text: String) {
+    bed.pass(.milliseconds(1))
+    #expect(bed.bed.error(text) == "")
+  }
+
+  private func set(level: String) {
+    let key = "user_id = \(userID) AND profile_id = \(UUID(high: 1, low: 1))"
+    cql("UPDATE marquee.profiles SET maturity_level = '\(level)' WHERE \(key)")
+  }
+
+  /// - Parameter terms: CQL.
+  private func license(_ id: String, _ terms: String) throws {
+    cql("UPDATE marquee_strong.licences SET \(terms) WHERE video_id = '\(id)' AND id = \(UUID(high: 1, low: 1))")
+    let rights = try bed.site.loop.run { [bed] in try await bed.strong.read(LicenceTable.rights(of: id)) }
+    bed.shelf.set(rights: rights, isEncoded: id != "s", of: id)
+  }
+
+  private func episodeForAdults() -> Title {
+    var episode = Title(id: "a", title: "A")
+    episode.rating = "R"
+    return episode
+  }
+
+  @Test(arguments: ["rating", "profile", "territory", "plan", "blackout", "series", "purge"])
+  func aStricterRuleEndsItAtTheNextList(cause: String) throws {
+    _ = try keepEpisodes()
+    switch cause {
+    case "rating": bed.shelf.set(episodeForAdults(), as: "a")
+    case "profile": set(level: "kids")
+    case "territory": try license("a", "territories = {'DE'}")
+    case "plan": try license("a", "plans = {'premium'}")
+    case "blackout": try license("a", "is_blackout = true, territories = {'GB'}")
+    case "series": try license("s", "territories = {'DE'}")
+    default:
+      cql("DELETE FROM marquee.encodes WHERE video_id = 'a'")
+      bed.shelf.set(rights: nil, isEncoded: false, of: "a")
+    }
+    let left = ["profile", "series"].contains(cause) ? [] : ["b"]
+    #expect(try listed(television) == left)
+    #expect(bed.bed.rows("SELECT kind FROM marquee_strong.accounts").count { $0 == "download" } == left.count)
+  }
+
+  @Test(arguments: ["failed read", "stale shelf", "no country"])
+  func aDoubtEndsNone(cause: String) throws {
+    _ = try keepEpisodes()
+    switch cause {
+    case "failed read":
+      bed.shelf.set(episodeForAdults(), as: "a")
+      bed.titles.isDown = true
+    case "stale shelf":
+      bed.shelf.set(episodeForAdults(), as: "a")
+      bed.titles.newer["a"] = Title(id: "a", title: "A")
+    default:
+      cql("DELETE country FROM marquee.users WHERE user_id = \(userID)")
+      try license("a", "territories = {'DE'}")
+    }
+    #expect(try listed(television) == ["a", "b"])
+  }
+
+  @Test func aRefusedRenewalEndsOnlyWhatIsForbiddenAtHome() throws {
+    let first = try keepEpisodes()
+    try license("a", "territories = {'GB'}")
+    for left in [["a", "b"], ["b"]] {
+      try bed.site.loop.run { [bed, userID] in try await bed.downloads.endIfForbidden(first, of: userID) }
+      #expect(try listed(television) == left)
+      // The shelf does not know of it.
+      bed.titles.newer["a"] = episodeForAdults()
+    }
+  }
+
+  @Test func theListShowsAShorterLicence() throws {
+    _ = try keepEpisodes()
+    let end = bed.site.loop.clock.wallMilliseconds + 86_400_000
+    try license("s", "ends_at = \(end)")
+    let list = try bed.ask(.get, "/api/v1/downloads", as: television).json?["downloads"]?.array ?? []
+    #expect(list.map { $0["expires_at_ms"]?.integer } == [end - 10_000, end - 10_000])
+  }
+
+  /// The account's plan has five.
+  @Test func aSmallerPlanKeepsTheNewest() throws {
+    for video in ["g", "f", "e", "d", "c", "b", "a"] {
+      bed.pass(.seconds(1))
+      _ = try keep(video, on: television, limit: 15)
+    }
+    #expect(try listed(television) == ["a", "b", "c", "d", "e"])
   }
 
   @Test func thePlanHasSoMany() throws {
@@ -160,8 +267,7 @@ import World
     let nodes = [
       bed.downloads,
       Downloads(
-        store: bed.anotherStore(), session: bed.available, takeDowns: bed.takeDowns, shelf: bed.shelf,
-        clock: world.clock),
+        store: bed.anotherStore(), session: bed.available, rules: bed.downloadRules, clock: world.clock),
     ]
     let userID = userID
     let answers = try (0..<20).map { number in

@@ -23,6 +23,7 @@ private final class NoDirectory: MediaDirectory {
 /// Keeps one title on one device.
 private final class Shelf: DownloadSlots {
   var kept: Download?
+  var isForbidden = false
   var questions: [(download: Download, limit: Int)] = []
 
   func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download {
@@ -39,7 +40,7 @@ private final class Shelf: DownloadSlots {
     return kept
   }
 
-  func end(_ id: UUID, of userID: UUID) async throws { kept = nil }
+  func endIfForbidden(_ download: Download, of userID: UUID) async throws { if isForbidden { kept = nil } }
 }
 
 @Suite struct DownloadRouteTests {
@@ -124,12 +125,13 @@ private final class Shelf: DownloadSlots {
       ])
   }
 
-  /// What may be shown again some day keeps its place.
+  /// `DownloadRules` decides whether a refusal ends it.
   @Test func whatIsTakenDownGivesItsPlaceBack() throws {
     let id = try download().json?["download_id"]?.string ?? ""
     try license(in: "FR", takenDownAt: nil)
     #expect(try renew(id).problem == "territory" && shelf.kept != nil)
     try license(in: "GB", takenDownAt: 1)
+    shelf.isForbidden = true
     #expect(try renew(id).problem == "taken-down" && shelf.kept == nil)
   }
 }

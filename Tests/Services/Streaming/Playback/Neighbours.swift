@@ -15,7 +15,7 @@ import Web
 struct NoDownloads: DownloadSlots {
   func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download { throw Problem.notFound() }
   func find(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> Download { throw Problem.notFound() }
-  func end(_ id: UUID, of userID: UUID) async throws {}
+  func endIfForbidden(_ download: Download, of userID: UUID) async throws {}
 }
 
 struct FreeStreams: StreamSlots {
