@@ -51,7 +51,7 @@ public struct CatalogModel {
 
   /// A window is shut for this long after its start and before its end.
   public static let margin: Int64 = 10_000
-  private static let unratedAge = 13
+  private static let unratedAge = 18
 
   private var items: [String: Item] = [:]
 

@@ -163,13 +163,7 @@ public final class CatalogReader {
 
   private static func ratingWarnings(of title: Title) -> [String] {
     var warnings = title.ratings.compactMap { warning(aboutRating: $0.value, country: $0.key) }
-    if let rating = title.rating {
-      warnings += warning(aboutRating: rating).map { [$0] } ?? []
-    } else if title.ratings.contains(where: { Maturity(rating: $0.value, country: $0.key) == .adult }) {
-      warnings.append(
-        "The title is for adults in some countries, but the row has no maturity_rating. Unless the catalogue has one,"
-          + " teenagers elsewhere see it.")
-    }
+    if let warning = title.rating.flatMap({ warning(aboutRating: $0) }) { warnings.append(warning) }
     return Set(warnings).sorted()
   }
 

@@ -133,11 +133,11 @@ struct TitleBuilder {
   /// The strictest of several rating columns counts.
   private static func isMilderRating(_ value: JSON, _ target: Target, in title: JSON) -> Bool {
     guard target.field == .rating, let earlier = title[Field.rating.member]?.string else { return false }
-    return Maturity(rating: value.string) <= Maturity(rating: earlier)
+    return value.string.map { Maturity(rating: $0) <= Maturity(rating: earlier) } ?? true
   }
 
   private static func mayBeLeftOut(_ cell: RecordCell, _ target: Target) -> Bool {
-    // Without its rating, a title for adults would reach teenagers.
+    // A stored rating, or its series', may be milder than the one that cannot be read.
     if target.field == .rating, case .unreadable = cell { return false }
     // Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
     let isCount = [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil

@@ -49,6 +49,12 @@ struct NFORatings: Equatable {
   /// Takes other ratings where they are stricter: for a video of several episodes, or a series in several folders.
   mutating func raise(to others: NFORatings) {
     guard let rating = others.main else { return }
+    // An episode without a rating would take its series', which may be milder.
+    guard main != nil else {
+      main = rating
+      byCountry = others.byCountry
+      return
+    }
     for country in Set(byCountry.keys).union(others.byCountry.keys) {
       let other = others.byCountry[country] ?? rating
       let current = byCountry[country] ?? main

@@ -143,6 +143,12 @@ private struct Tree: LibraryDisk {
     #expect(library.titles.flatMap(\.videos).compactMap { $0.episode?.rating } == ["TV-MA"])
   }
 
+  @Test func aVideoOfAnUnratedAndAnAdultEpisodeIsForAdults() {
+    let nfo = "<episodedetails><title>A</title></episodedetails>\n<episodedetails><mpaa>TV-MA</mpaa></episodedetails>"
+    let library = read("D S01E01-E02.mkv", "D S01E01-E02.nfo=\(nfo)")
+    #expect(library.titles.flatMap(\.videos).compactMap { $0.episode?.rating } == ["TV-MA"])
+  }
+
   @Test func anEpisodeHasItsOwnRating() throws {
     let library = read(
       "A/tvshow.nfo=<tvshow><mpaa>TV-Y</mpaa></tvshow>", "A/S01E01.mkv", "A/S01E02.mkv",

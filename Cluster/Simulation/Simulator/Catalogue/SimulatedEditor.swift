@@ -31,10 +31,11 @@ final class SimulatedEditor {
     model[Self.trailer].state = "draft"
     try ask("putTitle", [Self.trailer], .object(["title": .string(Self.name(of: Self.trailer)), "state": "draft"]))
     for id in Self.titles {
-      model[id].minimumAges[""] = 0
+      let isRated = model[id].episodes != nil || !random.oneIn(3)
+      if isRated { model[id].minimumAges[""] = 0 }
       let title = JSON.object([
         "title": .string(Self.name(of: id)), "type": model[id].episodes == nil ? "movie" : "series",
-        "maturity_rating": "TV-Y", "genres": .array(["Drama"]), "episodes": listing(of: id),
+        "maturity_rating": isRated ? "TV-Y" : .null, "genres": .array(["Drama"]), "episodes": listing(of: id),
         "trailer_id": .string(Self.trailer),
       ])
       try ask("putTitle", [id], title)

@@ -91,8 +91,8 @@ extension Checklist.Check {
       return WatchDecision(Restrictions(ratingOf: title), .episode(Restrictions(ratingOf: episode)), for: viewer, at: 0)
         .isPlayable
     }
-    return Self(
-      name: "maturity", isMet: true, text: "Its rating admits these profiles: \(levels.joined(separator: ", ")).")
+    let cause = title.rating == nil ? "Without a maturity rating, it admits" : "Its rating admits"
+    return Self(name: "maturity", isMet: true, text: "\(cause) these profiles: \(levels.joined(separator: ", ")).")
   }
 }
 

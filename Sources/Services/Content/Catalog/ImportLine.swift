@@ -28,7 +28,9 @@ public enum ImportLine {
   static func raisingRatings(of title: Title, by line: JSON) throws(Problem) -> Title {
     guard try RequestValue(line).optional(adult)?.boolean() == true else { return title }
     var raised = title
-    if title.rating == nil || Maturity(rating: title.rating) < .adult { raised.rating = adultRating }
+    // An episode without a rating would take its series'.
+    let isUnrated = title.rating?.allSatisfy(\.isWhitespace) ?? true
+    if isUnrated || Maturity(rating: title.rating) < .adult { raised.rating = adultRating }
     for (country, rating) in title.ratings where Maturity(rating: rating, country: country) < .adult {
       raised.ratings[country] = adultRating
     }

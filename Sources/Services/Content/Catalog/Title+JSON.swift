@@ -39,7 +39,9 @@ extension Title: APIObject {
   private mutating func listDetails(_ field: inout APIFields) {
     field("type", &type, "Default: movie.", presence: .defaulted, kind: .oneOf(Self.types)) { try $0.oneOf(Self.types) }
     field("release_year", &year) { try $0.integer(in: 1800...2200) }
-    field("maturity_rating", &rating, "Such as PG-13 or FSK 12.") { try $0.text(maxBytes: 32) }
+    field("maturity_rating", &rating, "Such as PG-13 or FSK 12. A film or series without one is for adults.") {
+      try $0.text(maxBytes: 32)
+    }
     field("genres", &genres, presence: .defaulted) { Set(try $0.texts(max: Self.maxNames)).sorted() }
     field("cast", &cast, presence: .defaulted) { try $0.texts(max: Self.maxNames) }
     field("synopsis", &synopsis) { try $0.prose(maxBytes: Self.maxSynopsisBytes) }

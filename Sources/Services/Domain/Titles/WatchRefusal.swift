@@ -32,7 +32,9 @@ extension WatchRefusal: ProblemConvertible {
     case .unpublished, .scheduled, .noVideo:
       Problem(404, "no-title", "No such title", "Nothing is published under this video_id.")
     case .maturity:
-      Problem(403, "maturity", "Not for this profile", "The profile's maturity level does not allow this title.")
+      Problem(
+        403, "maturity", "Not for this profile",
+        "The profile's maturity level does not allow this title. A title without a rating is for adults.")
     case .licence(let refusal): refusal.problem
     }
   }

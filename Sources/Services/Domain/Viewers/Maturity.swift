@@ -2,8 +2,8 @@
 
 import Web
 
-/// Whom a title is for. Ratings come from many boards, so they are free text. A title without a rating is kept from
-/// children only; a title whose rating is not understood is for adults.
+/// Whom a title is for. Ratings come from many boards, so they are free text. A title is for adults if its rating
+/// is missing or not understood.
 public enum Maturity: Int, Comparable, Sendable {
   case kids, teen, adult
 
@@ -23,11 +23,7 @@ public enum Maturity: Int, Comparable, Sendable {
 
   /// - Parameter country: the code of the country whose board gave the rating, unless the rating names one itself.
   public init(rating: String?, country: String?) {
-    guard let rating, !rating.allSatisfy(\.isWhitespace) else {
-      self = .teen
-      return
-    }
-    self = Maturity(understanding: rating, country: country) ?? .adult
+    self = rating.flatMap { Maturity(understanding: $0, country: country) } ?? .adult
   }
 
   /// Nil for a rating that is not understood.

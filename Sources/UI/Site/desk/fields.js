@@ -82,6 +82,7 @@ export function details(draft, isEpisode, onTypeChange) {
   return section("Details", field("title", TEXT),
     h(".pair", field("type", oneOf([["movie", "Film"], ["series", "Series"]])), field("release_year", NUMBER)),
     h(".pair", field("maturity_rating", TEXT), field("popularity", NUMBER, ", 0 to 1000")),
+    hint("Without a rating it is for adults only, and stays off the storefront."),
     field("genres", LIST, ", with commas between"), field("synopsis", PROSE), field("cast", LINES, ", one name a line"),
     field("directors", LINES, ", one name a line"), field("trailer_id", TEXT),
     hint("Upload the trailer as a title of its own, and leave it a draft. It must be unencrypted, and last at most",
