@@ -25,6 +25,7 @@ def film(number: int) -> dict[str, object]:
         "video_id": f"f{number}",
         "title": f"Film {number}",
         "release_year": 1950 + number % 70,
+        "maturity_rating": "PG",
         "genres": [GENRES[number % len(GENRES)]],
         "cast": [f"Actor {(number + 97 * part) % 1000}" for part in range(6)],
         "synopsis": "A stranger comes to town, and nothing stays as it was. " * 6,

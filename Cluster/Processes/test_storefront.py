@@ -30,7 +30,7 @@ def operator(cluster):
 
 
 def publish(marquee, directory, video_id, *details, seconds=1):
-    marquee("title", "edit", video_id, "--title", video_id.title(), *details)
+    marquee("title", "edit", video_id, "--title", video_id.title(), "--rating", "PG", *details)
     source = clip(directory / f"{video_id}.mp4", seconds, "128x72")
     marquee("encode", source, "--video-id", video_id, "--profile", "fixed_ladder", "--preset", "veryfast")
 

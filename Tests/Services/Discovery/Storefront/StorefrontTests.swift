@@ -65,6 +65,7 @@ private final class Location {
   private func publish(_ id: String, _ change: (inout Title) -> Void = { _ in }) throws {
     company.add(title: id) { title in
       title.trailerID = "clip"
+      title.rating = "PG"
       change(&title)
     }
     try setEncode(id, "dash_path = '\(id).mpd', hls_path = '\(id).m3u8', duration_ms = 90000")
@@ -92,7 +93,7 @@ private final class Location {
   }
 
   @Test(arguments: [
-    "draft", "scheduled", "withdrawn", "adult", "adult here", "taken down", "elsewhere", "ended", "episode",
+    "draft", "scheduled", "withdrawn", "adult", "adult here", "unrated", "taken down", "elsewhere", "ended", "episode",
   ])
   func aHiddenTitleLeavesEveryWarmPageAtOnce(reason: String) throws {
     for placement in ["row", "billboard"] {
@@ -106,6 +107,7 @@ private final class Location {
     case "scheduled": try publish("alder") { $0.liveFromMilliseconds = company.now + 60_000 }
     case "withdrawn": try publish("alder") { $0.state = .withdrawn }
     case "adult": try publish("alder") { $0.rating = "NC-17" }
+    case "unrated": try publish("alder") { $0.rating = nil }
     case "adult here": try publish("alder") { $0.ratings = ["GB": "18"] }
     case "taken down": try company.license("alder", "taken_down_at = 1")
     case "elsewhere": try company.license("alder", "territories = {'DE'}")
@@ -166,6 +168,7 @@ private final class Location {
   @Test func aSeriesListsOnlyItsPublicEpisodes() throws {
     company.add(title: "s") { series in
       series.type = "series"
+      series.rating = "PG"
       series.episodes = (1...4).map { Title.Episode(season: 1, number: $0, id: "e\($0)", title: "Part \($0)") }
     }
     try publish("e1")
@@ -214,7 +217,7 @@ private final class Location {
 
   @Test func aLargeSitemapHasAnIndex() throws {
     for number in 0..<Sitemap.titlesPerFile {
-      company.add(title: "f\(number)")
+      company.add(title: "f\(number)") { $0.rating = "PG" }
       company.shelf.set(rights: nil, isEncoded: true, of: "f\(number)")
     }
     company.pass(seconds: 1)

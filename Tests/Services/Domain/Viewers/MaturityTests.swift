@@ -43,7 +43,7 @@ import Viewers
   }
 
   @Test(arguments: [nil, "", " "])
-  func aMissingRatingIsKeptFromChildrenOnly(rating: String?) {
-    #expect(Maturity(rating: rating) == .teen)
+  func aMissingRatingIsForAdults(rating: String?) {
+    #expect(Maturity(rating: rating) == .adult)
   }
 }

@@ -65,6 +65,7 @@ private final class Shelf: DownloadSlots {
     site = Site(RouteTable(service.routes), loop: loop, store: store)
     try store.set("profiles", [("maturity_level", .text, "teen")])
     try store.set("users", [("subscription", .text, "standard"), ("country", .text, "GB")])
+    titles.title?.rating = "PG-13"
     try store.set("videos", [("maturity_rating", .text, "PG-13")])
     try store.set(
       "encodes",

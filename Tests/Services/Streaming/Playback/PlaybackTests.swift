@@ -290,7 +290,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test(
     arguments: [
       ("kids", "TV-PG", true), ("kids", "PG-13", false), ("kids", "R", false), ("teen", "R", false),
-      ("teen", "PG-13", true), ("adult", "NC-17", true), ("kids", nil, false), ("teen", nil, true),
+      ("teen", "PG-13", true), ("adult", "NC-17", true), ("kids", nil, false), ("teen", nil, false),
       (nil, "R", true), ("KIDS", "g", true),
     ] as [(String?, String?, Bool)])
   func maturity(level: String?, rating: String?, admitted: Bool) throws {
