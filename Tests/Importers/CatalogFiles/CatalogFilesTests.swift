@@ -202,7 +202,7 @@ struct Reading {
     let reading = try Reading(
       "id,title,certification,rating,ratings.DE", "a,A,PG,TV-MA,", "b,B,,R,", "c,C,R,G,", "d,D,,,18")
     #expect(reading.titles.map { $0["maturity_rating"]?.string } == ["TV-MA", "R", "R", nil])
-    #expect(reading.reader.warnings.groups.map(\.lines) == [[5]])
+    #expect(reading.reader.warnings.groups.isEmpty)
   }
 
   @Test func theBestColumnWinsUnlessTheUserChooses() throws {
