@@ -47,6 +47,7 @@ def test_a_season_is_released_recut_and_deleted_from_the_command_line(directory)
         table = operate(cluster, *release)
         assert operate(cluster, *release) == table
         assert states() == ["live", "scheduled", "scheduled"]
+        assert [one["episode_id"] for one in report(cluster, "upgrade", "episodes")["episodes"]] == ["t2", "t3"]
 
         (directory / "all.csv").write_text(operate(cluster, "export", "--format", "csv"))
         operate(cluster, "title", "publish", "t2")

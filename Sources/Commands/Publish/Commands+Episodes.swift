@@ -1,4 +1,4 @@
-// Lists and releases the episodes of a series.
+// Lists and releases the episodes of a series, and finds those that an upgrade will hide.
 
 import Base
 import CLI
@@ -29,6 +29,10 @@ extension Command {
         notes:
           "Withdrawn and deleted episodes stay so, and keep their weeks. A later date hides an episode that is live.",
         releaseSeason),
+      .remote(
+        ["upgrade", "episodes"], "Lists the episodes that 0.5.0 hides because of their own state or rating.",
+        notes: "Earlier releases played them. It works with nodes of either release, so run it before you upgrade.",
+        listHiddenEpisodes),
     ]
   }
 
@@ -72,5 +76,33 @@ extension Command {
       Console.error("warning: the series itself is not published; use marquee title publish\n")
     }
     return try listEpisodes(arguments)
+  }
+
+  private static func listHiddenEpisodes(_ arguments: Arguments) throws -> CommandResult {
+    let now = try RealLoop.run { $0.clock.wallMilliseconds }
+    var episodes: [(seriesID: String, episode: Title.Episode)] = []
+    var reasons: [String: String] = [:]
+    try readCatalog(arguments) { page in
+      for title in page.map(Title.init(response:)) {
+        episodes += title.episodes.map { (title.id, $0) }
+        if title.rating == nil, !title.ratings.isEmpty {
+          reasons[title.id] = "its ratings by country may exclude profiles"
+        }
+        if let start = title.liveFromMilliseconds, start > now {
+          reasons[title.id] = "scheduled for \(TextTable.time(start))"
+        }
+        if title.state == .draft { reasons[title.id] = "a draft" }
+      }
+    }
+    let columns = ["series_id", "episode", "episode_id", "why"]
+    let rows = episodes.sorted { $0.seriesID < $1.seriesID }.compactMap { seriesID, episode in
+      reasons[episode.id].map { [seriesID, episode.label, episode.id, $0] }
+    }
+    let items = rows.map { JSON.object(zip(columns, $0).map { JSON.Member($0, .string($1)) }) }
+    let advice =
+      rows.isEmpty ? [] : ["To keep a draft or a scheduled episode playable, run marquee title publish EPISODE_ID."]
+    return CommandResult(
+      .object(["episodes": .array(items)]),
+      lines: [TextTable.text(columns, rows, orElse: "no episode is hidden")] + advice)
   }
 }
