@@ -193,7 +193,7 @@ final class Assembly {
   private lazy var downloads: Downloads = {
     let rules = DownloadRules(
       session: session.strong, shelf: shelf, titles: catalog, takeDowns: takeDowns, seller: billing?.seller,
-      world: world)
+      withholdsPlans: host.settings.withholdsPlans, world: world)
     return Downloads(store: accountStore, session: session, rules: rules, clock: world.clock)
   }()
 

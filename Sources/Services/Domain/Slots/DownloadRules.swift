@@ -27,17 +27,19 @@ public struct DownloadRules {
   private let titles: any TitleSource
   private let takeDowns: TakeDowns
   private let seller: (any PlanSeller)?
+  private let withholdsPlans: Bool
   private let world: World
 
   public init(
     session: StrongSession, shelf: Shelf, titles: any TitleSource, takeDowns: TakeDowns, seller: (any PlanSeller)?,
-    world: World
+    withholdsPlans: Bool = false, world: World
   ) {
     self.session = session
     self.shelf = shelf
     self.titles = titles
     self.takeDowns = takeDowns
     self.seller = seller
+    self.withholdsPlans = withholdsPlans
     self.world = world
   }
 
@@ -62,9 +64,9 @@ public struct DownloadRules {
   /// Nil without a plan.
   private func owner(_ userID: UUID) async throws -> Owner? {
     let payer: Payer
-    do { payer = try await Payer(userID, session, seller: seller, world: world) } catch let refusal as Problem
-      where refusal.status == 402
-    {
+    do {
+      payer = try await Payer(userID, session, seller: seller, withholdsPlans: withholdsPlans, world: world)
+    } catch let refusal as Problem where refusal.status == 402 {
       return nil
     }
     var levels: [UUID: Maturity] = [:]
