@@ -241,7 +241,7 @@ def series(user, directory):
     user.succeeds("import", "tides.json")
     assert [one["episode_id"] for one in user.check("title episodes tides")["episodes"]] == ["t1"]
     user.check("marker list film")
-    user.json("upgrade preview")
+    user.check("upgrade preview")
     for line in ("title release tides --season 1", "upgrade episodes", "title delete tides", "title undelete tides"):
         user.check(line)
 
