@@ -9,6 +9,8 @@ final class HomeWorkload: Workload {
   static let name = "home"
   static let oneRunIn = 16
   private static let titles = (0..<4).map { "offered-\($0)" }
+  /// They watch every title at the end, since a chart has only what three accounts have watched.
+  private static let lateAccounts = 3
 
   /// What a profile changes about a title.
   private enum Aspect: Int, CaseIterable {
@@ -37,8 +39,7 @@ final class HomeWorkload: Workload {
   private var histories = Aspect.allCases.map { _ in PositionHistory() }
   private var lastChange: Int64 = 0
   private var events = CountHistory()
-  /// Each was reported at least once.
-  private var plays: Set<PositionHistory.Key> = []
+  private var plays = CountHistory()
   /// When all that is counted has happened, milliseconds since 1970.
   private var began: Int64 = 0
 
@@ -50,11 +51,12 @@ final class HomeWorkload: Workload {
   func suffered(_ damage: Damage, at time: Int64) {
     for index in histories.indices { histories[index].suffered(damage, at: time) }
     events.suffered(damage, at: time)
+    plays.suffered(damage, at: time)
   }
 
   func setUp(_ client: WorkloadClient) async -> Bool {
     began = runner.world.clock.wallMilliseconds
-    guard await client.makeServices(accounts: runner.options.clients) else { return false }
+    guard await client.makeServices(accounts: runner.options.clients + Self.lateAccounts) else { return false }
     return await client.insert(
       (Self.titles + Self.titles.map(Self.counted)).map {
         "INSERT INTO marquee.videos (video_id, title, duration_ms) VALUES ('\($0)', '\($0)', 1000000)"
@@ -105,21 +107,23 @@ final class HomeWorkload: Workload {
       "events": .array([.object(["sequence": .integer(Int64(event)), "kind": "start", "at_ms": .integer(began)])]),
     ])
     events.sent(event)
-    plays.insert(key)
-    await finish(key, client)
+    plays.sent(play)
+    if let span = await finish(key, client) { plays.acknowledged(play, span) }
     let answer = await client.ask(.post, "/api/v1/playback/events", body, as: "\(account.user)", node: client.anyNode)
     guard let answer, answer.isSuccess else { return }
     events.acknowledged(event, answer.span)
   }
 
-  private func finish(_ key: PositionHistory.Key, _ client: WorkloadClient) async {
+  /// - Returns: when it was acknowledged, if it was.
+  private func finish(_ key: PositionHistory.Key, _ client: WorkloadClient) async -> Checkers.Span? {
     let account = Account(key.profile)
     let body = JSON.object([
       "profile_id": .string("\(account.profile)"), "video_id": .string(Self.counted(Self.titles[key.title])),
       "playback_session_id": .string("\(TimeUUIDs.first(atMilliseconds: began))"), "position_ms": 1_000_000,
       "completed": true,
     ])
-    _ = await client.ask(.put, "/api/v1/playback/position", body, as: "\(account.user)", node: client.anyNode)
+    let answer = await client.ask(.put, "/api/v1/playback/position", body, as: "\(account.user)", node: client.anyNode)
+    return answer?.isSuccess == true ? answer?.span : nil
   }
 
   private func look(_ client: WorkloadClient) async {
@@ -136,8 +140,11 @@ final class HomeWorkload: Workload {
 
   func check(_ client: WorkloadClient) async {
     await client.converge(within: .seconds(60)) {
-      // A position is acknowledged even if its play was not stored. However often it comes, it must count once.
-      for key in plays.sorted() { await finish(key, client) }
+      for profile in runner.options.clients..<runner.options.clients + Self.lateAccounts {
+        for title in Self.titles.indices {
+          _ = await finish(PositionHistory.Key(profile: profile, title: title), client)
+        }
+      }
       var all: [String] = []
       for node in runner.options.nodes.indices {
         var found = await countProblems(at: node, client)
@@ -176,9 +183,7 @@ final class HomeWorkload: Workload {
     // An hour takes less than two of a hundred away.
     let played = places.reduce(0) { $0 + Int(($1["plays"]?.number ?? 0).rounded(.up)) }
     let started = Int(sums?.json["sums"]?[0]?["starts"]?.integer ?? 0)
-    // A title is in the chart once three accounts have watched it.
-    let expected = Dictionary(grouping: plays, by: \.title).values.map(\.count).filter { $0 >= 3 }.reduce(0, +)
-    let playProblem = played == expected ? nil : "plays: \(played) are counted, not \(expected)"
+    let playProblem = plays.check(played - Self.lateAccounts * Self.titles.count).map { "plays: \($0)" }
     return [events.check(started).map { "events: \($0)" }, playProblem].compactMap(\.self)
   }
 }

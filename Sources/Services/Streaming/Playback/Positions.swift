@@ -144,10 +144,12 @@ final class Positions {
     if let last, writtenAt >= began, !last.isCompleted, ViewingRule.isRealPart(last, of: length.milliseconds) {
       sitting.isCounted = true
     }
-    await count(&sitting, of: length, for: profile, from: address)
+    let countFailure = await count(&sitting, of: length, for: profile, from: address)
     let isSameEpisode = last?.episodeID == sitting.report.episodeID
     if isNewest { try await keepEpisodes(of: &sitting, replacing: row) } else { try await keepInEpisode(sitting) }
     try await write(sitting, isNewest: isNewest)
+    // No later report would count it, so the player must send this one again.
+    if let countFailure, sitting.report.isCompleted { throw countFailure }
     guard isNewest else { return isSameEpisode ? last?.resumeMilliseconds ?? 0 : sitting.report.resumeMilliseconds }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting)
@@ -156,14 +158,18 @@ final class Positions {
   }
 
   /// Tells the charts of a sitting that has become a viewing. If that fails, the player's next report tries again.
+  /// - Returns: the failure. It does not throw, because a position is kept whatever becomes of the charts.
+  @discardableResult
   private func count(_ sitting: inout Sitting, of length: TitleLength, for profile: Profile, from address: String) async
+    -> (any Error)?
   {
     guard sitting.isAllowed, !sitting.isCounted, ViewingRule.isRealPart(sitting.position, of: length.milliseconds)
-    else { return }
+    else { return nil }
     let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address)
     let play = Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt)
-    // A position is kept whatever becomes of the charts.
-    sitting.isCounted = (try? await plays.count(play)) != nil
+    do { try await plays.count(play) } catch { return error }
+    sitting.isCounted = true
+    return nil
   }
 
   /// Copies to their episodes the position that this report will overwrite, and its own if that may be overwritten.
