@@ -50,7 +50,8 @@ import World
       var command = ProcessCommand(arguments: ["cat", "/dev/stdin"])
       command.sandbox = ProcessSandbox(reading: ["/usr", "/bin", "/lib"], writing: [])
       command.standardInput = "a secret\n"
-      #expect(try #require(run(loop, world, command)).get().output == "a secret\n")
+      let outcome = try #require(run(loop, world, command)).get()
+      #expect(outcome.output == "a secret\n")
       command.standardInput = String(repeating: "x", count: ProcessCommand.maxStandardInputBytes + 1)
       #expect(run(loop, world, command) == .failure(.invalidCommand("more than 4096 bytes of standard input")))
     }

@@ -3,6 +3,7 @@
 import Base
 import Media
 import MediaStore
+import Query
 import Sessions
 import TestCompany
 import TestStore
