@@ -252,6 +252,10 @@ CREATE TABLE IF NOT EXISTS charts (region TEXT PRIMARY KEY, version BIGINT, hour
 CREATE TABLE IF NOT EXISTS chart_versions (scope TEXT, region TEXT, version BIGINT, hour TIMESTAMP, threshold BIGINT,
   PRIMARY KEY ((scope), region)) WITH default_time_to_live = 604800;
 
+-- For each title of a chart, short keyed digests of up to three accounts that have watched it.
+CREATE TABLE IF NOT EXISTS chart_accounts (region TEXT PRIMARY KEY, version BIGINT, tags FROZEN<MAP<TEXT,
+  FROZEN<LIST<BIGINT>>>>) WITH default_time_to_live = 604800;
+
 -- Below feature level 4: the partitions of plays or events that have grown since they were counted.
 CREATE TABLE IF NOT EXISTS recounts (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY
   ((kind, hour), part, writer)) WITH default_time_to_live = 172800;
