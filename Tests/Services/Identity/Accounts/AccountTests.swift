@@ -539,10 +539,12 @@ final class AccountBed {
       try put(.put, "/\(last)", #"{"name":"x","maturity_level":"any"}"#).json?["pointer"]?.string == "/maturity_level")
     let names = try put(.get, "", "").json?["profiles"]?.array?.compactMap { $0["name"]?.string }
     #expect(names?.sorted() == ["Me", "child 1", "child 2", "child 3", "grown up"])
-    #expect(try put(.delete, "/\(last)", "").status == 204)
+    let password = #"{"password":"analytical engine"}"#
+    #expect(try put(.delete, "/\(last)", "").problem == "password")
+    #expect(try put(.delete, "/\(last)", password).status == 204)
     let left = try put(.get, "", "").json?["profiles"]?.array?.compactMap { $0["profile_id"]?.string } ?? []
     #expect(left.count == 4)
-    #expect(try left.map { try put(.delete, "/\($0)", "").status } == [204, 204, 204, 409])
+    #expect(try left.map { try put(.delete, "/\($0)", password).status } == [204, 204, 204, 409])
   }
 
   /// A route for a profile, as other services have them.
@@ -645,7 +647,8 @@ final class AccountBed {
     #expect(try ask(.put, "/\(me)", #"{"name":"mine"}"#).problem == "password")
     #expect(try ask(.put, "/\(me)", #"{"name":"Ada",\#(password)}"#).status == 204)
     #expect(try ask(.delete, "/\(me)").problem == "pin")
-    #expect(try ask(.put, "/\(me)/pin", "{\(password)}").status == 204 && ask(.delete, "/\(me)").status == 204)
+    #expect(try ask(.put, "/\(me)/pin", "{\(password)}").status == 204)
+    #expect(try ask(.delete, "/\(me)", "{\(password)}").status == 204)
     let erasure = try bed.ask(.post, "/api/v1/account/erasure", as: device, json: "{\(password)}")
     #expect(erasure.status == 204 && bed.bed.rows("SELECT * FROM marquee.profile_locks") == [])
   }
