@@ -67,9 +67,9 @@ final class Likings {
   private func findAccounts() async throws {
     var missing = Set(all.keys.lazy.filter { self.accounts[$0] == nil })
     guard !missing.isEmpty else { return }
-    try await scan(ProfileTable.accounts(maxRows: Self.maxProfileRows), until: { missing.isEmpty }) { row in
-      if missing.remove(row.key) != nil { accounts[row.key] = row.value }
-    }
+    try await scan(
+      ProfileTable.accounts(maxRows: Self.maxProfileRows), until: { missing.isEmpty },
+      take: { row in if missing.remove(row.key) != nil { accounts[row.key] = row.value } })
     for id in missing { accounts[id] = id }
   }
 

@@ -52,6 +52,7 @@ const WORDS = [
   ["not-yet", ({from_ms}) => from_ms ? t("This title arrives on {0}.", date(from_ms)) : t("This title is coming soon."), home],
   ["territory", () => t("This title isn’t available where you are. Is your account’s country right?"), account],
   ["plan", () => t("This title isn’t part of your plan."), account],
+  // compat sellsPlans: the server's field, not a browser's
   ["no-plan", () => t("To watch, you need a plan."), () => brand.sellsPlans ? plans() : account()],
   ["not-on-sale", () => t("This plan is no longer available."), membership],
   ["plan-downloads", () => t("Your plan doesn’t include downloads."), membership],
