@@ -140,7 +140,7 @@ final class HomeWorkload: Workload {
 
   func check(_ client: WorkloadClient) async {
     await client.converge(within: .seconds(60)) {
-      for profile in runner.options.clients..<runner.options.clients + Self.lateAccounts {
+      for profile in runner.options.clients + 1...runner.options.clients + Self.lateAccounts {
         for title in Self.titles.indices {
           _ = await finish(PositionHistory.Key(profile: profile, title: title), client)
         }
