@@ -78,7 +78,7 @@ def test_no_role_gets_at_another_roles_routes(directory):
             if needed:
                 counts[needed] += 1
         print(f"        routes by scope: {counts}", flush=True)
-        assert counts.pop("licensing") == 4
+        assert counts.pop("licensing") == 5
         assert min(counts.values()) >= 5, counts
 
 
