@@ -179,7 +179,10 @@ def test_only_a_clients_drops_keep_snapshots_and_the_newest_stay(directory):
         assert names(cluster) == []
         for k in range(5):
             opened.execute(f"INSERT INTO t.a (k) VALUES ({k})")
+            earlier = set(names(cluster))
             opened.execute("TRUNCATE t.a")
+            # A node takes at most max_count snapshots at once, so on a slow disk it would skip one.
+            wait_until(lambda earlier=earlier: set(names(cluster)) - earlier, 30, "the snapshot is complete")
         opened.execute("INSERT INTO t.a (k) VALUES (9)")
 
         def kept():
@@ -188,7 +191,6 @@ def test_only_a_clients_drops_keep_snapshots_and_the_newest_stay(directory):
             return [part["name"] for part in parts]
 
         wait_until(lambda: "more automatic snapshots" in cluster.log_tail(1) and len(kept()) == 3, 30, "3 stay")
-        time.sleep(1)
         for k, name in enumerate(kept(), 2):
             admin(cluster, f"snapshot restore {name} t.a --as copy_{k}")
             assert list(opened.execute(f"SELECT k FROM t.copy_{k}")) == [(k,)]
