@@ -252,6 +252,18 @@ def test_an_exposed_node_opens_titles_plans_and_cql_only_on_purpose(directory):
         refusal = play("film")
         assert refusal["code"] == 402 and "billing.free" in refusal["detail"]
         assert preview() == (["port_closes", "no_plan", "drafts"], ["typo"])
+        assert "plan none" in operate("account", "show", ACCOUNT["email"])
+        for plan, status in (("basic", 200), ("none", 402)):
+            operate("account", "plan", ACCOUNT["email"], plan)
+            wait_until(lambda status=status: play("film")["code"] == status, 30, "the plan applies")
+        customers = directory / "customers.csv"
+        customers.write_text(
+            "email,plan,paid_until,status\n"
+            "lapsed@example.org,premium,2020-01-31,\nleft@example.org,premium,,cancelled\npaid@example.org,premium,,\n"
+        )
+        operate("customers", "import", customers)
+        plans = [operate("account", "show", f"{name}@example.org").split()[2] for name in ("lapsed", "left", "paid")]
+        assert plans == ["none", "none", "premium"]
 
     configure(words[-1], {"billing.free": True, "allow_unauthenticated_cql": True})
     with serving(directory, words, connection) as node:

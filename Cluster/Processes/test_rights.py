@@ -44,6 +44,9 @@ def test_a_removed_window_or_a_declared_country_opens_no_title(directory):
         assert "marquee licence open" in operate(cluster, "licence", "remove", "film", window)
         assert ada.statuses("film") == {403}
         assert "closed" in operate(cluster, "licence", "show", "film")
+        secret = ["--secret-file", cluster.directory / "token-secret"]
+        assert "film is closed" in cluster.run("title", "show", "film", *secret).stderr
+        assert "No such title" in cluster.run("licence", "open", "flim", *secret).stderr
         operate(cluster, "licence", "open", "film")
         assert ada.statuses("film") == {200}
 

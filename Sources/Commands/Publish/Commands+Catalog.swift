@@ -15,7 +15,7 @@ extension Command {
       .remote(["title", "show"], "Prints a title's catalogue entry as JSON.", positions: ["VIDEO_ID"]) { arguments in
         let entry = try title(.get, arguments)
         // Standard output stays in the format that an import reads.
-        noteTakeDown(arguments)
+        noteRights(arguments)
         return CommandResult(entry, entry.text)
       },
       .remote(
@@ -108,19 +108,22 @@ extension Command {
   }
 
   private static func changed(_ arguments: Arguments, outcome: String) -> CommandResult {
-    noteTakeDown(arguments)
+    noteRights(arguments)
     return CommandResult(
       .object(["video_id": .string(arguments.words[0]), "outcome": .string(outcome)]),
       "\(arguments.words[0]): \(outcome); visible on every node within two seconds")
   }
 
-  /// A take-down is no part of a title's entry, whose state may still be live. If this fails, the command does not.
-  private static func noteTakeDown(_ arguments: Arguments) {
-    guard let checklist = try? title(.get, arguments, at: "/checklist?plan=basic"), checklist["is_taken_down"] == true
-    else { return }
+  /// Rights are no part of a title's entry, whose state may still be live. If this fails, the command does not.
+  private static func noteRights(_ arguments: Arguments) {
+    guard let checklist = try? title(.get, arguments, at: "/checklist?plan=basic") else { return }
     let id = arguments.words[0]
     let subject = checklist["video_id"]?.string == id ? id : "\(id) or its series"
-    Console.error("note: \(subject) is taken down, and plays nowhere until marquee licence restore\n")
+    if checklist["is_taken_down"] == true {
+      Console.error("note: \(subject) is taken down, and plays nowhere until marquee licence restore\n")
+    } else if checklist["is_closed"] == true {
+      Console.error("note: \(subject) is closed, and plays nowhere until marquee licence add or licence open\n")
+    }
   }
 
   private static func exportTitles(_ arguments: Arguments) throws -> CommandResult {

@@ -57,7 +57,7 @@ extension Command {
           OptionRule(name: "--video-id", value: "ID", help: "The title's ID.", isRequired: true),
           OptionRule(name: "--title", value: "TEXT", help: "The name of a new title (default: the file name)."),
           OptionRule(name: "--rating", value: "TEXT", help: "The title's maturity rating, such as PG-13 or FSK 12."),
-          OptionRule(name: "--publish", help: "Show a new title or a draft to viewers as soon as it is encoded."),
+          OptionRule(name: "--publish", help: "Make a new title or a draft live. Without a rating, it is for adults."),
           OptionRule(
             name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
           OptionRule(name: "--in-place", help: "INPUT is in a folder that the nodes share; do not upload it."),

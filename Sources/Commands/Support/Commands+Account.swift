@@ -24,7 +24,7 @@ extension Command {
         return CommandResult(decisions, AccountText.decisions(APIList(response: decisions).items))
       },
       .remote(
-        ["account", "plan"], "Sets an account's plan: basic, standard or premium.", positions: ["EMAIL", "PLAN"],
+        ["account", "plan"], "Sets an account's plan: basic, standard, premium or none.", positions: ["EMAIL", "PLAN"],
         notes:
           "Active streams are not affected. If billing is enabled, the subscription sets the plan and this command"
           + " fails: see `marquee help billing`."
@@ -84,7 +84,7 @@ extension Command {
 /// An account in text.
 enum AccountText {
   static func of(_ account: CustomerAccount) -> String {
-    var text = "\(account.userID)  plan \(account.plan.isEmpty ? "basic" : account.plan)  \(account.country)\n"
+    var text = "\(account.userID)  plan \(account.plan.isEmpty ? "none" : account.plan)  \(account.country)\n"
     if let pending = account.pendingEmail { text += "  \(change(pending))\n" }
     if let bounce = account.bounce {
       text +=

@@ -54,8 +54,8 @@ final class Columns {
   private static let maxPlans = 64
   /// Finds the cells of ignored columns that may limit where, when or to whom a title is shown.
   private static let screen = ColumnScreen(
-    stopStems: "embargo blackout restrict block withdraw takedown takendown hidden draft private unlisted unpublish"
-      + " inactive disabled delet removed archived banned exclu adult explicit nsfw mature premium gesperrt",
+    stopStems: "embargo blackout holdback restrict block withdraw takedown takendown hidden draft private unlisted"
+      + " unpublish inactive disabled delet removed archived banned exclu adult explicit nsfw mature premium gesperrt",
     permitWords: "active enabled available visible published public live approved cleared licensed status state",
     termStems: "territor geofenc license licenc licensing lizenz window expir availab verfügbar disponib visibility"
       + " until validfrom validto enddate startdate golive publishat publishdate sunset sunrise certif classific"
@@ -118,7 +118,8 @@ final class Columns {
     guard let kind, screen.matters(cell, in: kind) else { return }
     throw Refusal(
       "Column \"\(name.shortened)\": Its value is not imported, but could restrict the title. Map the column to a"
-        + " field, or pass \(ColumnScreen.option(ignoring: name)).", example: cell.shown)
+        + " field, or pass \(ColumnScreen.option(ignoring: name)). For licence terms, import drafts and add their"
+        + " windows first.", example: cell.shown)
   }
 
   /// - Returns: the column's index in `uses`.

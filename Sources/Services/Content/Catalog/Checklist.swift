@@ -26,12 +26,14 @@ struct Checklist: APIObject {
   var videoID = ""
   var isShown = false
   var isTakenDown = false
+  var isClosed = false
   var checks: [Check] = []
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID, "For an episode, its series'.")
     field("is_shown", &isShown, "Whether an adult profile can find and play the title.")
     field("is_taken_down", &isTakenDown, "Itself, or with its series.")
+    field("is_closed", &isClosed, "Its last licence window was removed, or its series' was.")
     field("checks", &checks)
   }
 }
@@ -148,6 +150,6 @@ extension CatalogService {
     ]
     return Checklist(
       videoID: title.id, isShown: checks.allSatisfy(\.isMet), isTakenDown: rights.contains { $0.takeDown != nil },
-      checks: checks)
+      isClosed: rights.contains(where: \.isClosed), checks: checks)
   }
 }

@@ -16,6 +16,7 @@ struct TitleListPage: APIObject, Sendable {
     var year: Int64?
     var status = TitleStatus.live
     var isTakenDown = false
+    var isClosed = false
     var isAvailable = false
     var endingWindows: [RightsWindow]?
 
@@ -26,6 +27,7 @@ struct TitleListPage: APIObject, Sendable {
       field("release_year", &year)
       field("status", &status)
       field("is_taken_down", &isTakenDown, "Itself, or with its series. It then plays nowhere, whatever its status.")
+      field("is_closed", &isClosed, "Its last licence window was removed. It then plays nowhere.")
       field("is_available", &isAvailable, "Whether it has a published encode.")
       field("ending_windows", &endingWindows, "With ending_within_days: those that no other window continues.")
     }
@@ -103,7 +105,7 @@ struct TitleListQuery: Sendable {
       return TitleListPage.Entry(
         videoID: slot.id, title: title?.title ?? "", type: title?.isSeries == true ? "series" : "movie",
         year: title?.year, status: status(of: slot), isTakenDown: shelf.isTakenDownItselfOrWithSeries(slot.id),
-        isAvailable: shelf.hasVideo(number),
+        isClosed: slot.rights?.isClosed == true, isAvailable: shelf.hasVideo(number),
         endingWindows: endingWindows(of: slot))
     }
     return TitleListPage(total: numbers.count, titles: entries)

@@ -80,8 +80,12 @@ extension LicensingService: Service {
         .delete, mount.prefix + "/licences/{video_id}/closure", access: mount.changing, listener: mount.listener,
         operation: "openTitle" + mount.suffix,
         summary: "Opens a closed title in all countries and on all plans. Blackouts and a take-down still apply.",
-        answers: [(204, "The title is open."), (409, "The title has licence windows."), Self.noQuorum]
+        answers: [
+          (204, "The title is open."), (404, "No such title."), (409, "The title has licence windows."), Self.noQuorum,
+        ]
       ) { request in
+        // A title may be closed before it is in the catalogue.
+        if try await !self.rights(of: request.videoID).isClosed { try await self.requireKnown(request.videoID) }
         guard try await self.open(try request.videoID) else {
           throw Problem(
             409, "windows", "The title has licence windows",
@@ -90,6 +94,13 @@ extension LicensingService: Service {
         return WebResponse(204)
       },
     ]
+  }
+
+  /// A change to a mistyped ID must not seem to succeed.
+  private func requireKnown(_ videoID: String) async throws {
+    guard try await isKnown(videoID) else {
+      throw Problem(404, "no-title", "No such title", "No title, episode or encode has this video_id.")
+    }
   }
 
   private func takeDownRoutes(_ mount: Mount) -> [Route] {
@@ -106,10 +117,7 @@ extension LicensingService: Service {
         ]
       ) { request in
         let why = try TakeDownRequest(request: request.json).why
-        // Whoever mistypes an id must not believe that it is done.
-        guard try await self.isKnown(try request.videoID) else {
-          throw Problem(404, "no-title", "No such title", "No title, episode or encode has this video_id.")
-        }
+        try await self.requireKnown(request.videoID)
         try await self.takeDown(try request.videoID, why: why)
         return WebResponse(204)
       },

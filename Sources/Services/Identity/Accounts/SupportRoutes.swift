@@ -37,7 +37,8 @@ public struct PlanAssignment: APIObject {
   public var plan = ""
 
   public mutating func list(_ field: inout APIFields) {
-    field("plan", &plan, kind: .oneOf(Plan.names)) { try $0.oneOf(Plan.names) }
+    let names = Plan.names + ["none"]
+    field("plan", &plan, kind: .oneOf(names)) { try $0.oneOf(names) }
   }
 }
 
@@ -83,7 +84,7 @@ struct SupportRoutes {
         let plan = try PlanAssignment(request: request.json).plan
         let userID = try await addresses.customerID(request)
         if let seller { throw seller.planIsBought }
-        let update = UserTable.set(plan: Plan(stored: plan), of: userID, ifExists: true)
+        let update = UserTable.set(plan: Plan(rawValue: plan), of: userID, ifExists: true)
         guard try await strong.settle(update) else { throw AccountFailure.noAccount }
         return WebResponse(204)
       },

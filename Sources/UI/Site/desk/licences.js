@@ -78,7 +78,7 @@ export function licences(id, onRightsChange, signal, saved) {
         textColumn("When", period),
         numberColumn("Action", window => may("licensing")
           && button("Remove", windowScope(window), () => remove(window), {key: window.window_id})),
-      ], windows, rights.is_closed ? "It has no window." : "It has no window, so it may be shown everywhere."),
+      ], windows, `It has no window${isDown || rights.is_closed ? "" : ", so it may be shown everywhere"}.`),
       may("licensing") ? h(".actions", button("Add a window", "", () => addWindow(route, onChange)),
         rights.is_closed && button("Open everywhere", "", open),
         isDown ? button("Undo the take-down", "", () => ask("DELETE", `${route}/take-down`).then(onChange))

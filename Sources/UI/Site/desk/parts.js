@@ -14,7 +14,7 @@ import {hint, status} from "../staff/parts.js"
 const TONES = {
   live: "good", published: "good", done: "good", succeeded: "good", scheduled: "warn", paused: "warn", waiting: "warn",
   "needs review": "warn", held: "bad", active: "good", ending: "warn", past_due: "bad", failed: "bad",
-  detected: "good", accepted: "good", proposed: "warn", "taken down": "bad",
+  detected: "good", accepted: "good", proposed: "warn", "taken down": "bad", closed: "bad",
 }
 
 export const ID_RULE = {
@@ -59,9 +59,11 @@ export const items = text => text.split(",").map(item => item.trim()).filter(Boo
 /** @param {string} state */
 export const badge = state => status(capitalized(state.replaceAll("_", " ")), TONES[state] ?? "plain")
 
-/** A take-down overrides a title's own state. @param {Json} entry */
-export const titleBadge = ({is_taken_down, status}) =>
-  badge(is_taken_down && status !== "deleted" ? "taken down" : status)
+/** A take-down or a closure overrides a title's own state. @param {Json} entry */
+export function titleBadge({is_taken_down, is_closed, status}) {
+  if (is_taken_down && status !== "deleted") return badge("taken down")
+  return badge(is_closed && status === "live" ? "closed" : status)
+}
 
 /** @param {unknown} heading @param {unknown} actions @param {...unknown} content */
 export const page = (heading, actions, ...content) =>

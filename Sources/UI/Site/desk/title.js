@@ -55,7 +55,7 @@ class Editor {
   #schedule = h(".stack")
   #announce = checkbox("Show its name and date before then", "is_announced")
   #badge = h("span")
-  #isTakenDown = false
+  #rights = {is_taken_down: false, is_closed: false}
   #form = h(".stack")
   #lists = h(".stack")
   #episodes = h(".stack")
@@ -112,7 +112,7 @@ class Editor {
   #drawBadge() {
     const {saved, version} = this.draft
     const state = saved.state === "live" && saved.live_from_ms > Date.now() ? "scheduled" : saved.state
-    fill(this.#badge, titleBadge({status: version ? state : "not saved", is_taken_down: this.#isTakenDown}))
+    fill(this.#badge, titleBadge({status: version ? state : "not saved", ...this.#rights}))
   }
 
   #drawLists() {
@@ -125,9 +125,9 @@ class Editor {
 
   #drawSide() {
     const {draft: {id}, signal} = this
-    const checks = checklist(id, this.#publication, signal, isTakenDown => {
-      if (isTakenDown === this.#isTakenDown) return
-      this.#isTakenDown = isTakenDown
+    const checks = checklist(id, this.#publication, signal, ({is_taken_down, is_closed}) => {
+      if (is_taken_down === this.#rights.is_taken_down && is_closed === this.#rights.is_closed) return
+      this.#rights = {is_taken_down, is_closed}
       this.#drawBadge()
     })
     const history = this.#versions()
@@ -258,7 +258,7 @@ class Editor {
 
 /**
  * @param {string} id @param {HTMLElement} publication @param {AbortSignal} signal
- * @param {(isTakenDown: boolean) => void} onRead
+ * @param {(checklist: Json) => void} onRead
  */
 function checklist(id, publication, signal, onRead) {
   const viewer = {country: navigator.language.match(/-([A-Z]{2})\b/)?.[1] ?? "US", plan: "basic"}
@@ -282,7 +282,7 @@ function checklist(id, publication, signal, onRead) {
   ]
   const route = () => `${path`/api/v1/catalog/${id}/checklist`}?${query(viewer)}`
   const panel = livePanel("Is it shown?", route, 3, list => {
-    onRead(Boolean(list.is_taken_down))
+    onRead(list)
     return draw(list)
   }, signal, {controls})
   panel.element.classList.add("checklist")

@@ -67,7 +67,7 @@ export function uploadScreen() {
 
   /** @param {File[]} files */
   const take = files => sortOut(files).catch(error => fill(seasons, h("p.alert", {role: "alert"}, error.message)))
-  let words = "Drop films or a season here, with their subtitles. Each film becomes a draft."
+  let words = "Drop films or a season here, with their subtitles. By default, each film becomes a draft."
   if (videoID) words = `Drop the video for ${videoID} here.`
   if (seriesID) words = `Drop episodes of ${seriesID} here, with their subtitles.`
   draw()
@@ -104,7 +104,7 @@ function orderForm(transfer, videoID) {
       field("ID", "id", {...ID_RULE, value: videoID || (earlier?.videoID ?? slug), readonly: !!videoID})),
     recipeFields(earlier?.recipe ?? {}),
     !videoID && checkbox("If a title has this ID, give it this video", "replaces"),
-    !videoID && checkbox("Show a new title to viewers as soon as it is encoded", "publish", earlier?.publish),
+    !videoID && checkbox("Publish a new title. Without a rating, only adults see it", "publish", earlier?.publish),
   ], "Start the upload", (/** @type {Json} */ values) => transfer.begin({
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
     recipe: recipe(values), publish: values.publish ? true : undefined,

@@ -122,8 +122,11 @@ struct CustomerImport {
       ]
     }
     if result == .adopted || result == .extended { report.subscriptions = 1 }
-    if result == .expired { warn("The paid-until date has passed. The import gives no plan, and charges nothing.") }
-    if seller == nil, customer.paidUntil != nil { warn("Billing is off, so the plan does not end and is not charged.") }
+    if try result == .expired || (seller == nil && hasLapsed(customer)) {
+      warn("The paid-until date has passed. The import gives no plan, and charges nothing.")
+    } else if seller == nil, customer.paidUntil != nil {
+      warn("Billing is off, so the plan does not end and is not charged.")
+    }
     if options.invites, try await invite(userID, isNew: isNew, options) { report.invited = 1 }
     return report
   }
@@ -144,6 +147,15 @@ struct CustomerImport {
     return subscription
   }
 
+  /// For an import without billing, which has no market's time zone, and so goes by UTC.
+  private func hasLapsed(_ customer: ImportedCustomer) throws(Problem) -> Bool {
+    guard let day = customer.paidUntil else { return false }
+    guard day.wholeMatch(of: /\d{4}-\d\d-\d\d/) != nil else {
+      throw .badRequest("Expected a date such as 2027-03-31.", pointer: "/paid_until")
+    }
+    return day < CivilTime.dateText(days: queue.world.clock.wallSeconds / 86_400)
+  }
+
   /// The row in `users` is written last, and so marks the account as complete.
   /// - Returns: false if another account has the email address.
   private func create(_ customer: ImportedCustomer, _ userID: UUID, _ options: Options) async throws -> Bool {
@@ -153,6 +165,7 @@ struct CustomerImport {
       guard plan != nil else {
         throw Problem.badRequest("Billing is off, so it must be basic, standard or premium.", pointer: "/plan")
       }
+      if try hasLapsed(customer) || (customer.isEnding == true && customer.paidUntil == nil) { plan = freePlan }
     }
     let digest = options.keys.digest(of: customer.address)
     guard [nil, userID].contains(try await addresses.owner(of: digest)) else { return false }
