@@ -254,7 +254,7 @@ let modules: [Module] = [
     "Sources/Services/Pipeline/Encoding",
     imports: [
       "Base", "Crypto", "Hull", "Intros", "KeyServer", "Media", "MediaStore", "Report", "Sessions", "Shots",
-      "Subtitles", "Titles", "Web", "World", "XML",
+      "Subtitles", "Titles", "Viewers", "Web", "World", "XML",
     ], tests: ["HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Intros", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),

@@ -47,6 +47,7 @@ def test_a_removed_window_or_a_declared_country_opens_no_title(directory):
         secret = ["--secret-file", cluster.directory / "token-secret"]
         assert "film is closed" in cluster.run("title", "show", "film", *secret).stderr
         assert "No such title" in cluster.run("licence", "open", "flim", *secret).stderr
+        assert "is empty" in cluster.run("licence", "add", "film", "--territories", "", *secret).stderr
         operate(cluster, "licence", "open", "film")
         assert ada.statuses("film") == {200}
 

@@ -84,12 +84,16 @@ extension Command {
   }
 
   private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> CommandResult {
-    func list(_ option: String) -> JSON {
-      .array((arguments.text(option) ?? "").split(separator: ",").map { .string(String($0)) })
+    func list(_ option: String) throws -> JSON {
+      let items = (arguments.text(option) ?? "").split(separator: ",").map { String($0) }
+      guard !items.isEmpty || !arguments.has(option) else {
+        throw UsageFailure(message: "\(option) is empty; leave it out to mean all")
+      }
+      return .strings(items)
     }
     var members = [
-      JSON.Member("is_blackout", .bool(isBlackout)), JSON.Member("territories", list("--territories")),
-      JSON.Member("plans", list("--plans")),
+      JSON.Member("is_blackout", .bool(isBlackout)), JSON.Member("territories", try list("--territories")),
+      JSON.Member("plans", try list("--plans")),
     ]
     for (option, name) in [("--from", "starts_at_ms"), ("--until", "ends_at_ms")] {
       if let time = try time(option, arguments) { members.append(JSON.Member(name, .integer(time))) }

@@ -85,9 +85,11 @@ public final class CatalogService: TitleSource {
 
   /// Changes or adds a film or an episode in the name of the request's editor.
   /// - Parameter patch: gets the entry as editors see it, or nil for an unknown ID. It returns nil to change nothing.
-  public func editTitle(_ id: String, for request: WebRequest, patch: @escaping (Title?) -> JSON?) async throws {
+  public func editTitle(
+    _ id: String, for request: WebRequest, patch: @escaping (Title?) throws -> JSON?
+  ) async throws {
     try await edits.perform(for: request) { transaction in
-      guard let json = patch(try await transaction.entry(id)?.shown) else { return }
+      guard let json = try patch(await transaction.entry(id)?.shown) else { return }
       try await TitleEditor(transaction: transaction).apply(TitleRequest(patch: json, of: id, for: request))
     }
   }

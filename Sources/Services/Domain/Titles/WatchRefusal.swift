@@ -34,7 +34,7 @@ extension WatchRefusal: ProblemConvertible {
     case .maturity:
       Problem(
         403, "maturity", "Not for this profile",
-        "The profile's maturity level does not allow this title. A title without a rating is for adults.")
+        "The profile's maturity level does not allow this title, or the title has no rating.")
     case .licence(let refusal): refusal.problem
     }
   }

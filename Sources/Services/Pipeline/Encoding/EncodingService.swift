@@ -18,7 +18,7 @@ public final class EncodingService: Service {
   public typealias TakeStill = (_ still: [UInt8], _ videoID: String) async throws -> Void
   /// Applies the patch, if any, that is made of the catalogue's entry for an ID.
   public typealias EditTitle = (
-    _ videoID: String, _ request: WebRequest, _ patch: @escaping (Title?) -> JSON?
+    _ videoID: String, _ request: WebRequest, _ patch: @escaping (Title?) throws -> JSON?
   ) async throws -> Void
 
   private static let jobName = "schedule_encodes"

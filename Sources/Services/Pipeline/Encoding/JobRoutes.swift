@@ -79,7 +79,7 @@ struct JobRoutes {
     let hasVideo = try await store.published(job.videoID) != nil
     if job.recipe.dub == nil, wanted.mayChangeEntry(hasVideo: hasVideo, isExposed: isExposed) {
       try await editTitle(job.videoID, request) { [wanted, isExposed] in
-        wanted.entryPatch(for: $0, hasVideo: hasVideo, isExposed: isExposed)
+        try wanted.entryPatch(for: $0, hasVideo: hasVideo, isExposed: isExposed)
       }
     }
     try await manager.start(job)
@@ -95,7 +95,7 @@ struct JobRoutes {
         answers: [
           (202, "The new job."), (400, "The request is malformed. The upload is removed."),
           (404, "No live node has this upload, or a dub's title has no encode."),
-          (409, "A field needs a higher feature level."),
+          (409, "A field needs a higher feature level, or the rating is milder than that of the published video."),
           (503, "The schema is not loaded, too few nodes are up, no node has fit tools, or the bucket failed."),
         ],
         result: .response(EncodeJob.self)

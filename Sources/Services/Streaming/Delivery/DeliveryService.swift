@@ -31,7 +31,7 @@ public final class DeliveryService: Service {
   /// Returns nil unless a CDN works now.
   var cdnManifests: () -> CDNManifests? = { nil }
   /// Whether a file is refused to a CDN and to the edges.
-  public var isBlocked: (PublishedFile) -> Bool = { _ in false }
+  public var isBlocked: (PublishedFile) async throws -> Bool = { _ in false }
 
   /// - Parameters:
   ///   - store: the published files.
@@ -165,8 +165,8 @@ public final class DeliveryService: Service {
   }
 
   /// A cache that was purged must not get the title again.
-  func checkCacheMayFetch(_ name: String) throws(Problem) {
-    guard let file = PublishedFile(name: name), isBlocked(file) else { return }
+  func checkCacheMayFetch(_ name: String) async throws {
+    guard let file = PublishedFile(name: name), try await isBlocked(file) else { return }
     throw Problem(
       403, "taken-down", "The title was taken down or deleted",
       "marquee licence restore or marquee title undelete lets caches fetch it again.")
@@ -175,7 +175,7 @@ public final class DeliveryService: Service {
   /// An edge is sent to a holder, so that this node need not fetch a whole file for one range of it.
   private func fill(_ grant: MediaAddresses.Grant, _ request: WebRequest) async throws -> WebResponse {
     if request.head.value(of: RelayedMedia.header) != nil { return try await files.serve(grant, request.head) }
-    try checkCacheMayFetch(grant.file)
+    try await checkCacheMayFetch(grant.file)
     if request.arrival.isBalanced { return try await relayed.serve(grant, request.head) }
     guard let file = PublishedFile(name: grant.file), let holder = try await store.locate(file)?.address else {
       return try await files.serve(grant, request.head)

@@ -1,5 +1,6 @@
 // The video and audio tracks that this node refuses to a CDN and to the edges, because their titles were taken down or
-// deleted. A request only looks into memory. A failed read keeps what is known, so a lost quorum refuses nothing new.
+// deleted. A request only looks into memory, but waits after a start until that is filled. A failed read keeps what is
+// known, so a lost quorum refuses nothing new.
 //
 // A file is named by its content, so two titles from one source share it. It is refused only if no other title has it.
 // Titles that share a track are equally long, so only those need to be compared.
@@ -45,6 +46,8 @@ public final class BlockedTracks: Service {
   /// A new encode of a known title may not show on the shelf.
   private static let rereadInterval = Duration.seconds(60)
   private static let retryPause = Duration.seconds(5)
+  /// A node that cannot read the catalogue for so long serves caches all the same.
+  private static let maxLoadingTime = Duration.seconds(30)
 
   private let session: AvailableSession
   private let store: FileStore
@@ -56,6 +59,8 @@ public final class BlockedTracks: Service {
   private var encodes: [String: Encode] = [:]
   private var nextReads: [String: Instant] = [:]
   private var tracks: Set<PublishedFile> = []
+  /// Nil once every blocked title has been read.
+  private var loadingDeadline: Instant?
 
   /// - Parameter hasCaches: whether there is a CDN or an edge.
   public init(session: AvailableSession, store: FileStore, shelf: Shelf, world: World, hasCaches: @escaping () -> Bool)
@@ -65,14 +70,19 @@ public final class BlockedTracks: Service {
     self.shelf = shelf
     self.world = world
     self.hasCaches = hasCaches
+    loadingDeadline = world.clock.now + Self.maxLoadingTime
   }
 
-  public func contains(_ file: PublishedFile) -> Bool { tracks.contains(file) }
+  public func contains(_ file: PublishedFile) async throws -> Bool {
+    while let loadingDeadline, world.clock.now < loadingDeadline { try await world.spawner.sleep(.milliseconds(50)) }
+    return tracks.contains(file)
+  }
 
   public var jobs: [BackgroundJob] { [BackgroundJob("find_blocked_tracks", every: .seconds(1), round: refresh)] }
 
   private func refresh(_ round: JobRound) async throws {
-    guard hasCaches() else { return }
+    guard loadingDeadline != nil || hasCaches() else { return }
+    let isShelfWhole = shelf.isWhole
     var hasChanged = try await followShelf()
     let now = world.clock.now
     let all = subjects.blocked + subjects.equallyLong
@@ -83,6 +93,7 @@ public final class BlockedTracks: Service {
       if try await read(id) { hasChanged = true }
       nextReads[id] = now + Self.rereadInterval
     }
+    if isShelfWhole, subjects.blocked.allSatisfy({ nextReads[$0] != nil }) { loadingDeadline = nil }
     guard hasChanged else { return }
     tracks = Set(subjects.blocked.flatMap { encodes[$0]?.tracks ?? [] })
     for id in subjects.equallyLong { tracks.subtract(encodes[id]?.tracks ?? []) }

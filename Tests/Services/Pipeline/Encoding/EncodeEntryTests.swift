@@ -17,7 +17,7 @@ import Titles
     request.rating = rating
     var entry = state == nil ? nil : Title(id: "film", title: "Film")
     entry?.state = state ?? .live
-    let patch = request.entryPatch(for: entry, hasVideo: hasVideo, isExposed: isExposed)
+    let patch = try? request.entryPatch(for: entry, hasVideo: hasVideo, isExposed: isExposed)
     #expect(patch == nil || request.mayChangeEntry(hasVideo: hasVideo, isExposed: isExposed))
     return patch?.text
   }
@@ -36,6 +36,15 @@ import Titles
     #expect(patch(.withdrawn, publishes: true) == nil)
     #expect(patch(.draft) == nil)
     #expect(patch(.live, publishes: false) == nil)
+  }
+
+  @Test func aMilderRatingDoesNotOpenTheOldVideo() throws {
+    var request = EncodeRequest.blank
+    request.rating = "G"
+    var entry = Title(id: "film", title: "Film")
+    entry.rating = "R"
+    #expect(throws: (any Error).self) { try request.entryPatch(for: entry, hasVideo: true, isExposed: false) }
+    #expect(try request.entryPatch(for: entry, hasVideo: false, isExposed: false) != nil)
   }
 
   @Test func aRatingChangesNothingElse() {

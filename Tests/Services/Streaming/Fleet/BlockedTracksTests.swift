@@ -41,7 +41,22 @@ import Web
 
   private func refusals(of tracks: [PublishedFile]) -> [Bool] {
     bed.company.pass(seconds: 3)
-    return tracks.map(blocked.contains)
+    return answers(for: tracks)
+  }
+
+  private func answers(for tracks: [PublishedFile]) -> [Bool] {
+    var answers: [Bool] = []
+    bed.company.loop.world.spawner.spawn { [blocked] in
+      for track in tracks { answers.append((try? await blocked.contains(track)) ?? false) }
+    }
+    bed.company.pass(seconds: 2)
+    return answers
+  }
+
+  @Test func aRequestRightAfterTheStartWaitsForTheList() throws {
+    let track = try bed.publish("film")
+    set("film", isTakenDown: true)
+    #expect(answers(for: [track]) == [true])
   }
 
   @Test func aTakeDownADeletionAndTheirUndoingAreFollowed() throws {

@@ -92,7 +92,7 @@ public final class CDNService: Service {
       throw Problem(
         403, "cdn-open", "The CDN does not check its viewers", "marquee doctor names the setting to change.")
     }
-    try delivery.checkCacheMayFetch(track)
+    try await delivery.checkCacheMayFetch(track)
     let response = try await delivery.parts.serve(part, of: track, request.head, caching: .shared)
     if request.head.method == .get { sentBytes += response.parts.reduce(0) { $0 + Int($1.byteCount) } }
     return response
