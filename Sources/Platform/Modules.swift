@@ -82,7 +82,9 @@ struct Module {
       },
       Module(TrainingService.self) { $0.training },
       Module(BillingService.self) { $0.billing },
-      Module(DisabledBilling.self) { $0.billing == nil ? DisabledBilling(host: $0.host) : nil },
+      Module(DisabledBilling.self) {
+        $0.billing == nil ? DisabledBilling(host: $0.host, withholdsPlans: $0.host.settings.withholdsPlans) : nil
+      },
       Module(IdempotencyService.self) { IdempotencyService(host: $0.host) },
       Module(FilterService.self) { $0.filters },
       Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },

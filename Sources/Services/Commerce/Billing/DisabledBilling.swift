@@ -7,8 +7,18 @@ import Web
 /// Loop-bound.
 public final class DisabledBilling: Service {
   private let host: any ServiceHost
+  private let withholdsPlans: Bool
 
-  public init(host: any ServiceHost) { self.host = host }
+  public init(host: any ServiceHost, withholdsPlans: Bool) {
+    self.host = host
+    self.withholdsPlans = withholdsPlans
+  }
+
+  public var findings: [ServiceFinding] {
+    guard withholdsPlans else { return [] }
+    let remedy = "Sell plans with billing.provider, or set billing.free: true."
+    return [ServiceFinding("plans", "New accounts get no plan, and cannot play.", remedy: remedy)]
+  }
 
   public func finish(_ restore: Restore) async throws {
     let session = host.availableSession.acting(for: .service("billing"))

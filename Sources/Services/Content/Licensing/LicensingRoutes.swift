@@ -84,7 +84,6 @@ extension LicensingService: Service {
           (204, "The title is open."), (404, "No such title."), (409, "The title has licence windows."), Self.noQuorum,
         ]
       ) { request in
-        // A title may be closed before it is in the catalogue.
         if try await !self.rights(of: request.videoID).isClosed { try await self.requireKnown(request.videoID) }
         guard try await self.open(try request.videoID) else {
           throw Problem(

@@ -24,7 +24,6 @@ public final class AccountService: Service {
   private let userMigration: UserMigration
   private let signOuts: SignOutList
   private let streams: Streams
-  private let withholdsPlans: Bool
 
   /// - Parameters:
   ///   - withholdsPlans: whether new accounts get no plan even without a seller.
@@ -67,7 +66,6 @@ public final class AccountService: Service {
     userMigration = UserMigration(store: store, addresses: addresses, profiles: profiles, logger: logger)
     signOuts = store.signOuts
     self.streams = streams
-    self.withholdsPlans = withholdsPlans
     retentionRules = [sessions.retentionRule]
     let session = SessionRoutes(registration: registration, sessions: sessions, passwords: passwords)
     let email = EmailRoutes(store: store, passwords: passwords, codes: codes, bounces: bounces)
@@ -125,12 +123,7 @@ public final class AccountService: Service {
     return [ServiceGauge("surplus_streams_total", help, streams.surplus)] + outcomes.gauges
   }
 
-  public var findings: [ServiceFinding] {
-    let noPlan = ServiceFinding(
-      "plans", "New accounts get no plan, and cannot play.",
-      remedy: "Sell plans with billing.provider, or set billing.free: true.")
-    return outcomes.findings + (withholdsPlans ? [noPlan] : [])
-  }
+  public var findings: [ServiceFinding] { outcomes.findings }
 
   public func finish(_ restore: Restore) async throws {
     try await AccountRevocations(profiles: personalData.profiles, world: queue.world).keep(in: restore)
