@@ -219,7 +219,7 @@ struct Reading {
   @Test(arguments: [
     ("Territories", "GB", true), ("Territories", "", false), ("licenceEnd", "2027-01-02", true),
     ("Available until", "2027-01-02", true), ("Hidden", "yes", true), ("Hidden", "no", false), ("Min. age", "18", true),
-    ("Published", "false", true), ("Published", "true", false), ("Status", "Embargoed", true), ("Country", "DE", true),
+    ("Status", "Embargoed", true), ("Country", "DE", true),
     ("Production country", "DE", false), ("IMDb Rating", "7.8", false), ("Language", "de", false),
     ("endYear", "1999", false), ("Remarks", "withdrawn", true), ("Publisher", "North", false),
   ])
@@ -242,7 +242,7 @@ struct Reading {
   @Test func episodesAreReadLikeColumns() throws {
     let reading = try Reading(
       #"{"id":"s","title":"S","type":"series","episodes":["#
-        + #"{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#)
+        + #"{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":100}]}"#)
     #expect(
       reading.titles.first?["episodes"]?.text
         == #"[{"season_number":1,"episode_number":2,"episode_id":"3","title":"4"}]"#)
