@@ -54,15 +54,26 @@ final class Columns {
   private static let maxPlans = 64
   /// Finds the cells of ignored columns that may limit where, when or to whom a title is shown.
   private static let screen = ColumnScreen(
+    harmlessWords: """
+      id ids nr number index row position rank title name original sort year startyear endyear release released air
+      aired added created updated modified timestamp budget revenue gross boxoffice runtime duration length minutes
+      season seasons episode language languages spoken audio subtitles sprache langue idioma genre genres keywords tag
+      tags tagline overview description cast crew director writer writers producer composer studio company companies
+      publisher network networks collection belongs homepage url link path poster backdrop video format quality
+      resolution color colour aspectratio popularity views likes reviews metascore userrating userratings awards
+      oscars wins nominations width height w h
+      """,
+    fillerWords: "date at by of to first last num total user movie film episodes",
+    harmlessSubjects: "production origin filming imdb tmdb average avg critic score star stars vote votes count",
     stopStems: "embargo blackout holdback restrict block withdraw takedown takendown hidden draft private unlisted"
       + " unpublish inactive disabled delet removed archived banned exclu adult explicit nsfw mature premium gesperrt",
-    permitWords: "active enabled available visible published public live approved cleared licensed status state",
+    permitWords: "active enabled available visible published public live approved cleared licensed status state"
+      + " aktiv sichtbar veröffentlicht",
     termStems: "territor geofenc license licenc licensing lizenz window expir availab verfügbar disponib visibility"
       + " until validfrom validto enddate startdate golive publishat publishdate sunset sunrise certif classific"
       + " maturity advisory parental agerating agelimit minage freigabe allowed",
     termWords: "country countries region regions market markets geo land länder pays rights start starts end ends from"
       + " publish plan plans tier tiers access age ages rating ratings rated audience kids fsk bbfc mpaa kijkwijzer",
-    exceptWords: "production origin filming year imdb tmdb average avg user critic score star stars vote votes count",
     stopValues: "draft unpublished withdrawn embargoed takendown")
 
   private(set) var uses: [ColumnUse] = []
@@ -110,15 +121,19 @@ final class Columns {
 
   /// Nil if the user has ignored it by name.
   func kind(ofIgnored name: String) -> ColumnScreen.Kind? {
-    mapping.targets[ColumnMapping.key(name)] == nil ? Self.screen.kind(ofColumn: name) : nil
+    guard mapping.targets[ColumnMapping.key(name)] == nil else { return nil }
+    let kind = Self.screen.kind(ofColumn: name)
+    // A second column for a field, such as a release date beside the year.
+    return kind == .unknown && mapping.target(of: name) != nil ? .harmless : kind
   }
 
   /// - Throws: if a cell that is not imported could restrict its title.
   static func check(ignored cell: RecordCell, of name: String, _ kind: ColumnScreen.Kind?) throws(Refusal) {
-    guard let kind, screen.matters(cell, in: kind) else { return }
+    guard let kind, screen.matters(cell, in: kind, mattersIfUnknown: RestrictionShape.matches) else { return }
+    let subject = cell.shown == nil ? "It is not imported, but its empty cell" : "Its value is not imported, but"
     throw Refusal(
-      "Column \"\(name.shortened)\": Its value is not imported, but could restrict the title. Map the column to a"
-        + " field, or pass \(ColumnScreen.option(ignoring: name)). For licence terms, import drafts and add their"
+      "Column \"\(name.shortened)\": \(subject) could restrict the title. Map the column to a field, or pass"
+        + " \(ColumnScreen.option(ignoring: ColumnScreen.list([name]))). For licence terms, import drafts and add their"
         + " windows first.", example: cell.shown)
   }
 

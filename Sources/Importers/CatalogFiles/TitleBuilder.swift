@@ -57,7 +57,7 @@ struct TitleBuilder {
           throw Refusal(described(error.message), example: cell.shown)
         }
         if target.field == .state, !Self.productionStatuses.contains(Field.key(cell.shown ?? "")) {
-          try Columns.check(ignored: cell, of: record.names[index], .permit)
+          try Columns.check(ignored: cell, of: record.names[index], .status)
         }
         reader.warn("\(error.message) The value is left out.")
       }

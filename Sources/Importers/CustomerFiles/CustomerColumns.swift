@@ -45,7 +45,7 @@ struct CustomerColumns {
         let names = CustomerField.allCases.map(\.rawValue).joined(separator: ", ")
         throw RecordFailure("--columns takes pairs such as Mail=email. The fields are \(names).")
       }
-      fields[Self.key(sides[0])] = field
+      fields[Self.key(sides[0].shortened)] = field
     }
     let mapped = Set(fields.values).subtracting([.ignore])
     for field in CustomerField.allCases where !mapped.contains(field) {
@@ -53,20 +53,7 @@ struct CustomerColumns {
     }
   }
 
-  subscript(header: String) -> CustomerField? { fields[Self.key(header)] }
-
-  /// Finds the cells of unknown columns that may be about what a customer pays, or whether.
-  static let screen = ColumnScreen(
-    stopStems: "cancel churn terminat unsubscri pause suspen frozen freeze onhold refund chargeback chargedback disput"
-      + " fraud delinquent pastdue overdue unpaid lapse inactive deactivat disabled delet closed blocked banned optout"
-      + " complimentary comped gift lifetime exempt waive discount coupon promo voucher credit balance trial"
-      + " kündig kuendig storn widerruf résili resili annul opgezegd opzeg disdett",
-    permitWords: "active enabled paying subscribed recurring billable status state aktiv actif activo",
-    termStems: "amount price renew charge next expir until enddate endsat endedat periodend validto ablauf",
-    termWords: "end ends ended ending ende fin left leaving stop stopped free comp hold bill tax baja",
-    exceptWords: "address shipping province email emails newsletter marketing id number",
-    stopValues: "cancelled canceled churned terminated paused suspended refunded unpaid pastdue expired inactive"
-      + " nonrenewing pendingcancellation gekündigt résilié cancelado")
+  subscript(header: String) -> CustomerField? { fields[Self.key(header.shortened)] }
 
   static func key(_ text: String) -> String { text.lowercased().filter { $0.isLetter || $0.isNumber } }
 }

@@ -8,6 +8,8 @@ public struct CustomerReader: Sendable {
   private static let maxRows = 250_000
   private static let maxTextBytes = 32 << 20
   private static let maxShownColumns = 200
+  /// A node's limit for `unread_column`.
+  private static let maxUnreadBytes = 256
 
   /// As in `Mail=email,Notes=ignore`.
   public var columns = ""
@@ -25,24 +27,48 @@ public struct CustomerReader: Sendable {
   /// - Throws: `RecordFailure`.
   public func read(_ path: String, problems: Findings, warnings: Findings) throws -> CustomerFile {
     var file = CustomerFile()
-    let rows = try rows(at: path, describing: &file, problems: problems, warnings: warnings)
+    let mapping = try CustomerColumns(columns)
+    let rows = try rows(at: path, mapping, describing: &file, problems: problems, warnings: warnings)
     let proven = Set(rows.compactMap(\.provenDateOrder))
     let order = dateOrder ?? (proven.count == 1 ? proven.first : nil)
+    var unread: [String] = []
     for row in rows {
       do throws(CustomerRow.Refusal) {
-        file.customers.append(try row.customer(dateOrder: order, warnings: warnings))
+        var customer = try row.customer(dateOrder: order, warnings: warnings)
+        let names = row.unreadColumns(of: customer, dateOrder: order)
+        customer.unreadColumn = names.first
+        for name in names where unread.count < Self.maxShownColumns && !unread.contains(name) { unread.append(name) }
+        file.customers.append(customer)
       } catch { problems.add(error.message, line: row.line, example: error.example) }
     }
+    report(unread: unread, mapping, in: &file, warnings: warnings)
     file.customers = Self.withoutDuplicates(file.customers, problems: problems, warnings: warnings)
     file.problems = CustomerFile.Finding.all(of: problems)
     file.warnings = CustomerFile.Finding.all(of: warnings)
     return file
   }
 
+  /// Gives every row that has such a column the whole file's list, so that a node refuses them with one message.
+  private func report(unread: [String], _ mapping: CustomerColumns, in file: inout CustomerFile, warnings: Findings) {
+    let list = ColumnScreen.list(unread)
+    var shown = unread
+    while ColumnScreen.list(shown).utf8.count > Self.maxUnreadBytes { shown.removeLast() }
+    let shownList = ColumnScreen.list(shown)
+    for index in file.customers.indices where file.customers[index].unreadColumn != nil {
+      file.customers[index].unreadColumn = shownList
+    }
+    let ignored = file.columns.map(\.name).filter { mapping[$0] == nil }
+    guard !ignored.isEmpty else { return }
+    let advice = " To ignore all that could stop a charge, pass \(ColumnScreen.option(ignoring: list, after: columns))."
+    warnings.add(
+      "Ignored columns: \(ignored.joined(separator: ", ")). To use one, pass --columns."
+        + (unread.isEmpty ? "" : advice))
+  }
+
   private func rows(
-    at path: String, describing file: inout CustomerFile, problems: Findings, warnings: Findings
+    at path: String, _ mapping: CustomerColumns, describing file: inout CustomerFile, problems: Findings,
+    warnings: Findings
   ) throws -> [CustomerRow] {
-    let mapping = try CustomerColumns(columns)
     let replacements = try CustomerValues(values)
     let layout = RecordLayout(
       headerAdvice: "Name one column email, or pass --columns NAME=email.", listNames: ["customers", "users", "data"]
@@ -51,14 +77,14 @@ public struct CustomerReader: Sendable {
     var bytes = 0
     var names: [String] = []
     var fields: [CustomerField] = []
-    var kinds: [ColumnScreen.Kind?] = []
+    var unread: [UnreadCustomerColumn?] = []
     var shown: [CustomerFile.Column] = []
     file.format = try RecordFile(path, encoding: encoding, sheet: sheet).read(layout, warnings: warnings) { record in
       if let problem = record.problem { return problems.add(problem, line: record.line) }
       if record.names != names {
         names = record.names
         fields = try Self.fields(of: names, mapping)
-        kinds = names.map { mapping[$0] == nil ? CustomerColumns.screen.kind(ofColumn: $0) : nil }
+        unread = names.map { mapping[$0] == nil ? UnreadCustomerColumn($0) : nil }
         for (name, field) in zip(names.map(\.shortened), fields)
         where shown.count < Self.maxShownColumns && !shown.contains(where: { $0.name == name }) {
           shown.append(CustomerFile.Column(name: name, target: field.rawValue))
@@ -69,22 +95,21 @@ public struct CustomerReader: Sendable {
       do throws(CustomerRow.Refusal) {
         for (field, cell) in zip(fields, record.cells) where field != .ignore { try row.set(field, to: cell) }
       } catch { return problems.add(error.message, line: record.line) }
-      let unread = zip(kinds, record.cells).map { kind, cell in
-        kind.map { CustomerColumns.screen.matters(cell, in: $0) } ?? false
-      }
-      row.unreadColumn = unread.firstIndex(of: true).map { names[$0].shortened }
       replacements.apply(to: &row)
+      row.hasRenewsColumn = fields.contains(.renews)
+      let mayBeCharged = row.texts[.plan] != nil || row.texts[.stripeCustomer] != nil
+      for case (let column?, let cell) in zip(unread, record.cells)
+      where column.matters(cell, mayBeCharged: mayBeCharged) {
+        row.unreadColumns.append(column.name)
+        if column.isTrialEnd { row.trialEnds[column.name] = cell.shown?.shortened }
+      }
       rows.append(row)
-      bytes += row.texts.values.reduce(0) { $0 + $1.utf8.count }
+      bytes += row.texts.values.reduce(0) { $0 + $1.utf8.count } + row.unreadColumns.count
       guard rows.count <= Self.maxRows, bytes <= Self.maxTextBytes else {
         throw RecordFailure("The file has more than 250,000 customers, or 32 MiB of their data. Split it.")
       }
     }
     file.columns = shown
-    let unknown = shown.map(\.name).filter { mapping[$0] == nil }
-    if !unknown.isEmpty {
-      warnings.add("Ignored columns: \(unknown.joined(separator: ", ")). To use one, pass --columns.")
-    }
     return rows
   }
 

@@ -21,12 +21,14 @@ struct CustomerRow {
     "onhold", "churned", "declinedpatron", "formerpatron",
   ]
   private static let months = ["month": 1, "monthly": 1, "year": 12, "yearly": 12, "annual": 12, "annually": 12]
-  private static let flags = ["true": true, "yes": true, "1": true, "false": false, "no": false, "0": false]
 
   let line: Int
   var texts: [CustomerField: String] = [:]
-  /// An unknown column whose value could stop a charge.
-  var unreadColumn: String?
+  /// The unknown columns whose values could stop a charge.
+  var unreadColumns: [String] = []
+  /// By the name of one of those.
+  var trialEnds: [String: String] = [:]
+  var hasRenewsColumn = false
 
   mutating func set(_ field: CustomerField, to cell: RecordCell) throws(Refusal) {
     let text =
@@ -65,7 +67,7 @@ struct CustomerRow {
       warnings.add("The subscription is not paid up, so the account gets no plan.", line: line, example: texts[.status])
       values[.plan] = nil
     } else if Self.renewing.contains(status) || Self.ending.contains(status) {
-      values[.paidUntil] = try paidUntil(dateOrder)
+      values[.paidUntil] = try day(texts[.paidUntil], dateOrder)
       values[.amount] = try amount()
       if texts[.amount] == nil, texts[.currency] != nil || texts[.interval] != nil {
         warnings.add("The row has no amount, so Stripe or the price book decides it.", line: line)
@@ -92,9 +94,19 @@ struct CustomerRow {
     if try flag(.isEnding) == true || renews == false || !Self.renewing.contains(status) { customer.isEnding = true }
     if texts[.endedAt] != nil { customer.isEnding = true }
     if Self.trial.contains(status) { customer.isTrial = true }
-    // Refusing a row that ends the subscription anyway would only keep an earlier import's renewal.
-    if customer.isEnding != true { customer.unreadColumn = unreadColumn }
+    if hasRenewsColumn, renews == nil, customer.plan != nil, customer.isEnding != true {
+      throw refusal(.renews, "The cell is empty, which could mean no. Write true or false.")
+    }
     return customer
+  }
+
+  func unreadColumns(of customer: ImportedCustomer, dateOrder: TypedDate.Order?) -> [String] {
+    // Refusing a row that ends the subscription anyway would only keep an earlier import's renewal.
+    guard customer.isEnding != true else { return [] }
+    return unreadColumns.filter { name in
+      guard let trialEnd = try? day(trialEnds[name], dateOrder), let paidUntil = customer.paidUntil else { return true }
+      return trialEnd > paidUntil
+    }
   }
 
   /// With a decimal point, and without trailing zeros.
@@ -137,12 +149,12 @@ struct CustomerRow {
     {
       return true
     }
-    guard let flag = Self.flags[text.lowercased()] else { throw refusal(field, "Expected true or false.") }
+    guard let flag = ColumnScreen.flag(text) else { throw refusal(field, "Expected true or false.") }
     return flag
   }
 
-  private func paidUntil(_ order: TypedDate.Order?) throws(Refusal) -> String? {
-    guard let text = texts[.paidUntil] else { return nil }
+  private func day(_ text: String?, _ order: TypedDate.Order?) throws(Refusal) -> String? {
+    guard let text else { return nil }
     // Unix time, as Stripe's API gives it.
     if text.utf8.count == 10, let seconds = UInt32(text) { return CivilTime.dateText(days: Int64(seconds) / 86_400) }
     if let date = TypedDate(text, order: order) {

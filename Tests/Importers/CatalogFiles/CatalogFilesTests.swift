@@ -231,6 +231,28 @@ struct Reading {
     #expect(try Reading(table, columns: "\(column)=ignore").titles.count == 2)
   }
 
+  @Test(arguments: [
+    ("Published", "false", true), ("Published", "", true), ("Active", "", true),
+    ("Territoire(s)", "FR, BE", true), ("Gebiet", "DE AT", true), ("País", "España", true),
+    ("Страны", "RU", true), ("Only in", "United Kingdom", true), ("Not in", "us", true),
+    ("Gültig bis", "31.12.2026", true), ("Valid through", "2026-12-31", true),
+    ("Date de fin", "31/12/2026", true), ("配信終了日", "2026年12月31日", true), ("Rights end year", "2025", true),
+    ("Sichtbar", "nein", true), ("Veröffentlicht", "nein", true), ("Aktiv", "FALSCH", true),
+    ("Offline", "yes", true), ("Pulled", "1", true), ("Mindestalter", "18", true), ("18+", "yes", true),
+    ("Edad mínima", "16+", true), ("Subscription", "premium", true), ("User plan", "premium", true),
+    ("Notes", "UK only", true), ("Published", "true", false), ("Visible", "WAHR", false),
+    ("Hidden", "FALSCH", false), ("Expiry", "NULL", false), ("numVotes", "12", false), ("budget", "0", false),
+    ("revenue", "1500000000", false), ("date_added", "September 25, 2021", false), ("video", "False", false),
+    ("original_language", "de", false), ("vote_average", "7", false), ("number_of_seasons", "3", false),
+    ("last_air_date", "2013-09-29", false), ("in_production", "True", false), ("timestamp", "1147880044", false),
+    ("User rating", "8", false), ("Notes", "restored", false),
+  ])
+  func aValueIsJudgedByItsShapeUnlessItsColumnIsHarmless(column: String, cell: String, isRefused: Bool) throws {
+    let table = "id\ttitle\t\(column)\na\tA\t\(cell)"
+    #expect(try Reading(table).titles.isEmpty == isRefused)
+    #expect(try Reading(table, columns: "\(column)=ignore").titles.count == 1)
+  }
+
   @Test func anEpisodesRatingIsNotDropped() throws {
     let line =
       #"{"id":"s","title":"S","type":"series","episodes":["#

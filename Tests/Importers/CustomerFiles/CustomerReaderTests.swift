@@ -58,11 +58,58 @@ import Testing
     ("Discount", "0.00", false), ("Discount", "50%", true), ("subscription_ends", "2027-05-01", true),
     ("Gekündigt am", "02.01.2027", true), ("Notes", "Cancelled", true), ("Notes", "likes westerns", false),
     ("Address State", "CA", false), ("Gender", "f", false), ("subscribed_to_emails", "false", false),
+    ("Beendet am", "01.01.2027", true), ("Automatische Verlängerung", "nein", true),
+    ("Withdrawn", "2027-01-01", true), ("Revoked", "yes", true), ("Deceased", "yes", true),
+    ("Payment failed", "yes", true), ("Do not invoice", "yes", true), ("Membership", "Ended", true),
+    ("Last day", "2027-01-08", true), ("Valid through", "2027-01-08", true),
+    ("Collection method", "send_invoice", true), ("Vertragsende", "31.01.2027", true), ("Pausiert", "ja", true),
+    ("Rabatt", "50%", true), ("Estado", "Baja", true), ("Statut", "Suspendu", true),
+    ("Uppsagd", "2027-01-01", true), ("Отменено", "да", true), ("解約日", "2027-01-01", true), ("Active", "", true),
+    ("Subscribed", "", true), ("State", "Ended", true), ("Card revoked", "yes", true),
+    ("Cancelled At", "WAHR", true), ("left_us (metadata)", "true", true), ("Credit card brand", "visa", false),
+    ("State", "CA", false), ("Newsletter unsubscribed", "yes", false), ("Last charge date", "2026-12-08", false),
+    ("Paused", "FALSCH", false), ("Active", "WAHR", false), ("Cancelled At", "0000-00-00", false),
+    ("Tax ID", "DE1", false), ("Last name", "King", false), ("Collection method", "charge_automatically", false),
   ])
   func anUnknownColumnThatCouldStopAChargeIsNamed(column: String, cell: String, matters: Bool) throws {
     let table = "email,plan,\(column)\na@example.org,basic,\(cell)"
     #expect(try read(table).customers.map(\.unreadColumn) == [matters ? column : nil])
     #expect(try read(table, columns: "\(column)=ignore").customers.map(\.unreadColumn) == [nil])
+  }
+
+  @Test func oneListNamesEveryUnreadColumnOfTheFile() throws {
+    let table =
+      "email,plan,\"Weg, seit\",,Phone\na@example.org,basic,x,,1\nb@example.org,basic,,x,2\nc@example.org,,x,,3"
+    let list = "Weg  seit, (column 4)"
+    #expect(try read(table).customers.map(\.unreadColumn) == [list, list, nil])
+    let pairs = "Weg  seit=ignore,(column 4)=ignore"
+    #expect(ColumnScreen.option(ignoring: list) == "--columns \"\(pairs)\"")
+    #expect(try read(table, columns: pairs).customers.map(\.unreadColumn) == [nil, nil, nil])
+  }
+
+  @Test func aTrialMattersOnlyIfItOutlastsThePaidDays() throws {
+    let file = try read(
+      "email,plan,paid_until,Trial End", "a@example.org,basic,2027-01-08,2025-01-01",
+      "b@example.org,basic,2027-01-08,2027-02-01")
+    #expect(file.customers.map(\.unreadColumn) == [nil, "Trial End"])
+  }
+
+  @Test func anEmptyAutoRenewIsRefused() throws {
+    let file = try read(
+      "email,plan,Auto Renew", "a@example.org,basic,WAHR", "b@example.org,basic,FALSCH", "c@example.org,basic,",
+      "d@example.org,,")
+    #expect(file.customers.map(\.isEnding) == [nil, true, nil] && file.problems.map(\.lines) == [[4]])
+  }
+
+  @Test(arguments: [
+    "id", "Customer Description", "Product", "Product ID", "Created (UTC)", "Start Date (UTC)",
+    "Current Period Start (UTC)", "Application Fee Percent", "Card Last4", "Card Funding", "Card Exp Month",
+    "Card Address Line1", "Card Address State", "Card Issue Country", "Card CVC Status",
+    "Card Tokenization Method", "Total Spend", "Payment Count", "Average Order", "Business Vat ID",
+    "campaign (metadata)",
+  ])
+  func stripesOwnColumnsPass(column: String) throws {
+    #expect(try read("email,plan,\(column)", "a@example.org,basic,12").customers.map(\.unreadColumn) == [nil])
   }
 
   @Test func aDateOfCancellationCanBeMapped() throws {
