@@ -61,9 +61,9 @@ final class Columns {
       tags tagline overview description cast crew director writer writers producer composer studio company companies
       publisher network networks collection belongs homepage url link path poster backdrop video format quality
       resolution color colour aspectratio popularity views likes reviews metascore userrating userratings awards
-      oscars wins nominations width height w h
+      oscars wins nominations width height w h averagerating
       """,
-    fillerWords: "date at by of to first last num total user movie film episodes",
+    fillerWords: "date at by of to first last num total user movie film episodes imdb tmdb",
     harmlessSubjects: "production origin filming imdb tmdb average avg critic score star stars vote votes count",
     stopStems: "embargo blackout holdback restrict block withdraw takedown takendown hidden draft private unlisted"
       + " unpublish inactive disabled delet removed archived banned exclu adult explicit nsfw mature premium gesperrt",
