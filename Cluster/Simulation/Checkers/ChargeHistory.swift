@@ -42,6 +42,8 @@ public struct ChargeHistory {
   private var prices: [String: Int64] = [:]
   private var notices: [Notice] = []
   private var isOnTrial = false
+  /// The last payment that the customer began. If its debit fails, it is tried again without them.
+  private var ordered: Charge?
 
   public init() {}
 
@@ -73,10 +75,12 @@ public struct ChargeHistory {
     rules.append((charge.isProviderCollecting, "is beside an invoice that Stripe still collects"))
     if charge.isCustomerPresent {
       rules.append((charge.amount > shownTotal + Self.maxCarried, "is more than was shown"))
+      ordered = charge
     } else {
       let own = notices.filter { $0.plan == charge.plan }
       let announced = own.filter { $0.day + Self.priceNoticeDays <= from }.map(\.amount)
-      let ceiling = announced.reduce(prices[charge.plan] ?? 0, max)
+      let retried = ordered.flatMap { $0.period == charge.period && !$0.period.isEmpty ? $0.amount : nil } ?? 0
+      let ceiling = announced.reduce(max(retried, prices[charge.plan] ?? 0), max)
       let needsReminder = (isOnTrial || charge.period.count > 31) && from > choice.day + 1
       rules += [
         (from < billedUntil, "is beside Stripe's own subscription"),
