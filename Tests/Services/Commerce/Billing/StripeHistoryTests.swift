@@ -92,7 +92,9 @@ import World
     stripe.unknownErrors = [:]
     try shop.pass(days: 1)
     // Only a payment that was under way is completed, and the days of the pause are not billed.
-    #expect(shop.charges.count == (error == .onConfirmation ? 3 : 1))
+    #expect(shop.charges.count == (error == .onConfirmation ? 2 : 1))
+    try shop.pass(days: 20, 20)
+    #expect(try overview("state") == "cancelled" && shop.charges.count <= 2)
     try shop.check()
   }
 
