@@ -194,10 +194,17 @@ extension Books {
       (.credits, .receivables, document.total - amount))
     if var subscription = standing.subscription, subscription.isUnpaid {
       let wasPaused = subscription.state == .paused
+      let pauseDay = subscription.nextDay + -Self.lapseDays
       (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
       // Nobody is billed for the days of a pause.
-      if wasPaused, subscription.until < today { subscription.move(to: today) }
+      let isOver = wasPaused && subscription.until < today
+      if isOver {
+        subscription.move(to: today + max(0, subscription.until - pauseDay))
+        // The customer was told that it ends unless they choose a plan, so no second charge follows this late one.
+        subscription.isEnding = true
+      }
       standing.subscription = subscription
+      if isOver { RenewalInstruction.record(in: &self) }
     }
     // The provider sees no charge for this period.
     if place == nil { RenewalInstruction.record(in: &self) }
