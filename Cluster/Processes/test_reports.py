@@ -11,7 +11,7 @@ import harness
 import pytest
 from browser import browser
 from cassandra.util import uuid_from_time
-from cluster import Cluster, address, load_schemas, wait_until
+from cluster import Cluster, address, cqlsh, load_schemas, wait_until
 from test_accounts import ask, sign_up
 from test_console import ADMIN, PASSWORD
 from test_desk import open_desk, photograph, save
@@ -32,6 +32,12 @@ def start_of_viewing() -> tuple[float, str]:
     """A time that leaves room for 50 minutes of viewing, and the month in which that viewing is reported."""
     began = time.time() - 50 * 60
     return began, time.strftime("%Y-%m", time.gmtime(began))
+
+
+def give_videos() -> None:
+    """Only a title with a video earns minutes."""
+    for title in ("metropolis-1927", "the-kid-1921", "faust-1926"):
+        cqlsh(1, "-e", f"CONSISTENCY ALL; INSERT INTO marquee.encodes (video_id) VALUES ('{title}')")
 
 
 def watch(email: str, minutes: dict[str, int], nodes: list[int], began: float) -> None:
@@ -70,6 +76,7 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
         load_schemas()
         (directory / "films.csv").write_text(CATALOGUE)
         command(cluster, "import", directory / "films.csv", "--make-ids")
+        give_videos()
         began, month = start_of_viewing()
         watch("ada@example.org", {"metropolis-1927": 50}, [1, nodes], began)
         watch("bob@example.org", {"metropolis-1927": 40, "the-kid-1921": 30}, [nodes, nodes], began)
@@ -109,6 +116,7 @@ def test_the_desk_imports_licensors_and_reports_to_them(directory: Path) -> None
         desk.click("button", "Import 3 titles")
         desk.sees("3 titles imported")
         photograph(desk, "import-ids", 1300)
+        give_videos()
         began, month = start_of_viewing()
         watch("ada@example.org", {"metropolis-1927": 50, "the-kid-1921": 30}, [1], began)
         desk.click("link", "Go to the titles")

@@ -26,7 +26,10 @@ import World
       creating: [ChartAccounts.table], replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}"
     ).forEach(company.cql)
     playback = company.loop.world.timeUUIDs.next()
-    for id in ["a", "b"] { company.add(title: id) }
+    for id in ["a", "b"] {
+      company.add(title: id)
+      company.shelf.set(rights: nil, isEncoded: true, of: id)
+    }
   }
 
   /// A node that knows nothing but the store.

@@ -52,7 +52,7 @@ import Web
   }
 
   @Test func aTitleThatIsADraftAgainCountsForThoseWhoHadIt() throws {
-    _ = try bed.begin("birch", as: 0)
+    try bed.download("birch", as: 0)
     for id in ["alder", "birch"] { try bed.put(id, #""title":"Draft","licensor":"North","state":"draft""#) }
     #expect(try sendOffline(minutes: 1, of: "birch") == 204 && sendOffline(minutes: 1, of: "alder") == 404)
     #expect(try statement() == ["North Draft GB 1"])

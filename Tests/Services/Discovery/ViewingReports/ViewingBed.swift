@@ -99,6 +99,14 @@ final class ViewingBed {
     return answer
   }
 
+  func takeDown(_ id: String) throws {
+    let answer = try send(
+      .put, "/api/v1/licences/\(id)/take-down", #"{"why":"A court order"}"#,
+      token: site.token(scopes: ["content", "licensing"]))
+    try #require(answer.status < 300, "\(answer.text)")
+    for host in hosts { try run("follow_catalog", on: host) }
+  }
+
   private func node() throws -> TestHost {
     let host = TestHost(loop, store: store)
     if sellsPlans { host.settings[BillingSettings.self].provider = .test }
@@ -146,6 +154,13 @@ final class ViewingBed {
     return #""video_id":"\#(videoID)","playback_session_id":"\#(id)""#
   }
 
+  func download(_ videoID: String, as person: Int) throws {
+    let id = Company.id(person)
+    let body = #"{"profile_id":"\#(id)","video_id":"\#(videoID)","device":{"type":"phone"}}"#
+    let answer = try send(.post, "/api/v1/downloads", body, token: site.token(subject: "\(id)"))
+    try #require(answer.status == 200, "\(answer.text)")
+  }
+
   private func send(_ method: HTTPMethod, _ path: String, _ json: String, token: String) throws -> SiteAnswer {
     turn = (turn + 1) % hosts.count
     let dispatcher = hosts[turn].apiDispatcher
@@ -160,6 +175,7 @@ final class ViewingBed {
       peer: Endpoint("10.0.0.9", 4000)
     ) { response = $0 }
     loop.drain()
+    for _ in 0..<100 where response == nil { loop.pass(.milliseconds(100)) }
     guard let response else { throw NeverEnded() }
     return try SiteAnswer(response)
   }

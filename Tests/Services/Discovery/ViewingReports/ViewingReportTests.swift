@@ -43,6 +43,7 @@ import World
   @Test func withoutAPlanOnlyTitlesThatWereAllowedCount() throws {
     let bed = try ViewingBed(sellsPlans: true)
     let allowed = try bed.begin("cedar-1", as: 1)
+    try bed.download("cedar-1", as: 1)
     bed.cql("DELETE subscription FROM marquee.users WHERE user_id = \(Company.id(1))")
     #expect(try bed.ask(.post, "manifest", #""video_id":"alder","device":{"type":"tv"}"#, as: 1).status == 402)
     let madeUp = #""video_id":"alder","playback_session_id":"\#(bed.loop.world.timeUUIDs.next())""#
