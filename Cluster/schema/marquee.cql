@@ -62,8 +62,8 @@ CREATE TABLE IF NOT EXISTS episode_positions (profile_id UUID, series_id TEXT, e
 
 -- Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.
 CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id
-  TEXT, refusal TEXT, why TEXT, PRIMARY KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY
-  (playback_session_id DESC) AND default_time_to_live = 7776000;
+  TEXT, refusal TEXT, why TEXT, played_id TEXT, is_download BOOLEAN, ends_at TIMESTAMP, PRIMARY KEY ((user_id),
+  playback_session_id)) WITH CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live = 7776000;
 
 -- A profile's playback preferences. A null means that one was never set.
 CREATE TABLE IF NOT EXISTS profile_preferences (profile_id UUID, audio_language TEXT, audio_kind TEXT,

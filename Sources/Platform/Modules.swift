@@ -266,7 +266,7 @@ final class Assembly {
   fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)
   fileprivate lazy var viewingRule = ViewingRule(
     session: session, shelf: shelf, clock: world.clock, needsPlan: billing != nil || host.settings.withholdsPlans,
-    grants: PlaybackDecision.grants)
+    seller: billing?.seller, grants: PlaybackDecision.grants)
 
   // MARK: Encoding and streaming
 

@@ -76,9 +76,7 @@ public final class Company {
 
   /// For a service that sells no plans, and has granted nothing.
   public var viewingRule: ViewingRule {
-    ViewingRule(session: session, shelf: shelf, clock: loop.clock, needsPlan: false) { userID in
-      TableRead("SELECT video_id FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)]) { _ in [] }
-    }
+    ViewingRule(session: session, shelf: shelf, clock: loop.clock, needsPlan: false) { _, _ in [] }
   }
 
   /// Lets the services run their background jobs.

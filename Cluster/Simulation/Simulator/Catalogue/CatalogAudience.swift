@@ -71,7 +71,8 @@ final class CatalogAudience {
       let request = JSON.object(["video_id": .string(id), "device": .object(["type": "web"])])
       if try ask("playbackManifest", request, by: index, probe).isSuccess { members[index].granted.insert(id) }
     }
-    let isAllowed = isAdmitted || members[index].granted.contains(id)
+    let isTakenDown = model[id].isTakenDown || model[title].isTakenDown
+    let isAllowed = isAdmitted || (members[index].granted.contains(id) && !isTakenDown)
 
     let isWatched = !random.oneIn(3)
     let position = JSON.object([
@@ -89,8 +90,10 @@ final class CatalogAudience {
       "started_at_ms": .integer(probe.now), "played_ms": .integer(played),
     ])
     let isTaken = try ask("offlineViewing", viewing, by: index, probe).isSuccess
-    try probe.expect(isTaken || !isAdmitted, "an offline viewing of \(probe.described(id)) is refused")
-    if isTaken, isAllowed { playedMilliseconds += played }
+    // These profiles download nothing, and a stream's grant does not cover offline viewing.
+    let earnsMinutes = isAdmitted && model.plays(members[index].viewer, id, at: probe.now)
+    try probe.expect(isTaken || !earnsMinutes, "an offline viewing of \(probe.described(id)) is refused")
+    if isTaken, earnsMinutes { playedMilliseconds += played }
   }
 
   private func ask(_ operation: String, _ body: JSON, by index: Int, _ probe: CatalogProbe) throws

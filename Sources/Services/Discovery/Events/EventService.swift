@@ -102,8 +102,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     batch.videoID = shelf.creditedID(of: titleID, episodeID: episodeID, at: featureLevel())
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
-    let playback = ReportedPlayback(of: titleID, episodeID: episodeID, id: batch.sessionID)
-    let canHavePlayed = try await rule.allows(playback, by: request.profile, from: request.host)
+    let playback = ReportedPlayback(
+      of: titleID, episodeID: episodeID, source: .session(batch.sessionID),
+      atMilliseconds: batch.events.map(\.atMilliseconds).max() ?? world.clock.wallMilliseconds)
+    let canHavePlayed = try await rule.earnsMinutes(playback, by: request.profile, from: request.host)
     // Licensors are paid by the time in these events.
     if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
     budgets.dropExcess(from: &batch, nowMilliseconds: world.clock.wallMilliseconds)

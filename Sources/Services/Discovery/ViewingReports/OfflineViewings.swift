@@ -79,7 +79,9 @@ final class OfflineViewings {
     // It may have become a draft since it was downloaded.
     let own = title?.episode(viewing.videoID) == nil ? nil : try await titles.entry(viewing.videoID)?.asEpisode
     let isKnown = title?.hasBeenLive(atMilliseconds: now) ?? (shelf[viewing.videoID]?.isEncoded == true)
-    let playback = ReportedPlayback(of: titleID, episodeID: viewing.videoID == titleID ? nil : viewing.videoID, id: nil)
+    let playback = ReportedPlayback(
+      of: titleID, episodeID: viewing.videoID == titleID ? nil : viewing.videoID, source: .download,
+      atMilliseconds: viewing.startedAtMilliseconds)
     if !isKnown || own?.hasBeenLive(atMilliseconds: now) == false, try await !rule.wasGranted(playback, to: profile) {
       throw shelf.isWhole ? Shelf.noTitle : Shelf.notReady
     }
@@ -88,9 +90,9 @@ final class OfflineViewings {
       id: viewing.id, videoID: shelf.creditedID(of: titleID, episodeID: viewing.videoID, at: featureLevel()),
       country: try shelf.viewer(of: request).region, startedAtMilliseconds: viewing.startedAtMilliseconds,
       isCompleted: viewing.isCompleted, offlineMilliseconds: min(viewing.playedMilliseconds, limit))
-    guard try await rule.allows(playback, by: profile, from: request.host) else {
+    guard try await rule.earnsMinutes(playback, by: profile, from: request.host) else {
       throw request.json["video_id"].refused(
-        "The profile has not downloaded this title, and its plan, its maturity level or the licence does not allow it.")
+        "The profile had no download of this title at that time, and cannot play it now.")
     }
     _ = try await session.execute([
       PlaybackTable.insert(record, part: world.entropy.next()),

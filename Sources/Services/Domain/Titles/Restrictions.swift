@@ -33,6 +33,11 @@ public struct Restrictions: Sendable {
     }
   }
 
+  /// Whether viewers in different countries may get different decisions.
+  var dependsOnCountry: Bool {
+    !maturityByCountry.isEmpty || rights?.editorsWindows.contains { !$0.territories.isEmpty } == true
+  }
+
   /// The first moment after `now` at which a decision may differ; milliseconds since 1970.
   func nextChange(after now: Int64) -> Int64 {
     min(liveFromMilliseconds > now ? liveFromMilliseconds : .max, rights?.nextChange(after: now) ?? .max)

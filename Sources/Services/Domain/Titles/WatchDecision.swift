@@ -88,6 +88,11 @@ public struct WatchDecision: Sendable {
     return countries.lazy.map { byCountry[$0] ?? general }.max() ?? general
   }
 
+  /// Whether an episode's own rating admits the viewer.
+  static func suits(_ episode: Restrictions, _ viewer: Viewer) -> Bool {
+    maturity(of: episode, unrated: .kids, in: viewer.countries) <= viewer.maturity
+  }
+
   /// Whether an episode's rating leaves out none of the profiles that its series admits.
   static func isNoStricter(_ episode: Restrictions, than series: Restrictions) -> Bool {
     let countries = Set(episode.maturityByCountry.keys).union(series.maturityByCountry.keys)

@@ -1,5 +1,6 @@
 // Who was let play what, and who was not, and why: support people answer by it.
 
+import AccountRecords
 import Base
 import Sessions
 import Titles
@@ -34,20 +35,52 @@ public struct PlaybackDecision: APIListItem {
   }
 
   /// Among an account's last 500 requests to play or download.
-  public static func grants(to userID: UUID) -> TableRead<[GrantedPlayback]> {
-    TableRead(
-      "SELECT playback_session_id, profile_id, video_id, refusal FROM marquee.playback_decisions WHERE user_id = ?"
-        + " LIMIT 500", [.uuid(userID)]
-    ) { rows throws(QueryFailure) in
-      var grants: [GrantedPlayback] = []
-      for row in rows where try row.optional("refusal") as String? == nil {
+  public static func grants(to userID: UUID, in session: AvailableSession) async throws -> [GrantedPlayback] {
+    func select(_ columns: String) async throws -> Rows {
+      try await session.execute(
+        "SELECT \(columns) FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)])
+    }
+    let columns = "playback_session_id, profile_id, video_id, refusal"
+    // An upgrade may not have added the columns of the terms yet.
+    let withTerms = try await ifTableExists { try await select(columns + ", played_id, is_download, ends_at") }
+    let rows = if let withTerms { withTerms } else { try await select(columns) }
+    var grants: [GrantedPlayback] = []
+    for row in rows where try row.optional("refusal") as String? == nil {
+      let id: UUID = try row.required("playback_session_id")
+      let terms = withTerms == nil ? nil : try GrantTerms(row)
+      // Without terms it may have been either.
+      for kind in terms.map({ [$0.kind] }) ?? [.stream, .download] {
         grants.append(
           try GrantedPlayback(
-            id: row.required("playback_session_id"), profileID: row.required("profile_id"),
-            videoID: row.required("video_id")))
+            id: id, profileID: row.required("profile_id"), kind: kind, requestedID: row.required("video_id"),
+            playedID: terms?.playedID, endMilliseconds: terms?.endMilliseconds ?? GrantTerms.latestEnd(of: id, kind)))
       }
-      return grants
     }
+    return grants
+  }
+}
+
+/// What a request was granted.
+struct GrantTerms {
+  let kind: GrantedPlayback.Kind
+  /// The film or the episode.
+  let playedID: String
+  /// Since 1970.
+  let endMilliseconds: Int64
+
+  static func latestEnd(of sessionID: UUID, _ kind: GrantedPlayback.Kind) -> Int64 {
+    let lifetime = kind == .stream ? StreamBudget.maxLifetimeSeconds * 1000 : Download.lifetimeMilliseconds
+    return (TimeUUIDs.milliseconds(of: sessionID) ?? 0) + lifetime
+  }
+}
+
+extension GrantTerms {
+  /// Nil for a row of an earlier release.
+  fileprivate init?(_ row: ResultRow) throws {
+    guard let playedID: String = try row.optional("played_id") else { return nil }
+    self.init(
+      kind: try row.optional("is_download") == true ? .download : .stream, playedID: playedID,
+      endMilliseconds: try row.required("ends_at"))
   }
 }
 
@@ -63,17 +96,32 @@ struct DecisionLog {
 
   /// Records whether `decide` allows or refuses.
   func recording<Answer>(
-    _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> Answer
+    _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> (Answer, GrantTerms)
   )
     async throws -> Answer
   {
     do {
-      let answer = try await decide()
-      await note(videoID, sessionID, for: profile)
+      let (answer, terms) = try await decide()
+      await note(videoID, sessionID, for: profile, granted: terms)
       return answer
     } catch {
       await note(videoID, sessionID, for: profile, refusal: Problem(error))
       throw error
+    }
+  }
+
+  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, granted terms: GrantTerms) async {
+    do {
+      _ = try await session.acting(for: .user(profile.userID)).execute(
+        "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, played_id,"
+          + " is_download, ends_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
+        [
+          .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(terms.playedID),
+          .boolean(terms.kind == .download), .timestamp(terms.endMilliseconds),
+        ])
+    } catch {
+      // An upgrade may not have added the columns of the terms yet.
+      if error.saysSchemaIsMissing { await note(videoID, sessionID, for: profile) }
     }
   }
 
@@ -156,8 +204,8 @@ struct DecisionLog {
     "marquee.playback_decisions",
     "Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.",
     """
-    (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id TEXT, refusal TEXT, why TEXT, PRIMARY KEY
-    ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live =
-    7776000
+    (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id TEXT, refusal TEXT, why TEXT, played_id TEXT,
+    is_download BOOLEAN, ends_at TIMESTAMP, PRIMARY KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY
+    (playback_session_id DESC) AND default_time_to_live = 7776000
     """)
 }

@@ -60,7 +60,10 @@ struct DownloadRoutes {
       let manifest = try writer.manifest(
         of: grant, wish, id, for: client, lasting: isChecked ? .usual : .seconds(seconds), needsChecks: isChecked)
       let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.limits.maxDownloads)
-      return DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds)
+      return (
+        DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds),
+        GrantTerms(kind: .download, playedID: grant.feature.playedID, endMilliseconds: kept.expiresMilliseconds)
+      )
     }
   }
 

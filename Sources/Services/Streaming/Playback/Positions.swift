@@ -90,9 +90,13 @@ final class Positions {
       settledPosition: report.positionMilliseconds)
     let length = try await checkPosition(report)
     (sitting.report.videoID, sitting.report.episodeID) = (length.title.videoID, length.title.episodeID)
-    let playback = ReportedPlayback(of: length.title.videoID, episodeID: length.title.episodeID, id: report.sessionID)
+    let playback = ReportedPlayback(
+      of: length.title.videoID, episodeID: length.title.episodeID,
+      source: report.sessionID.map { .session($0) } ?? .unnamed, atMilliseconds: reportedAt)
     sitting.isAllowed = (try? await rule.allows(playback, by: profile, from: address)) == true
-    if let id = report.sessionID, sitting.isAllowed {
+    if let id = report.sessionID, sitting.isAllowed,
+      (try? await rule.earnsMinutes(playback, by: profile, from: address)) == true
+    {
       let position = report.positionMilliseconds
       let isCompleted = report.isCompleted || Double(position) >= Double(length.milliseconds) * Title.finishedProgress
       recorder?.note(

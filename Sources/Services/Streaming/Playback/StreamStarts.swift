@@ -64,7 +64,12 @@ struct StreamStarts {
       stream.lockID = client.profile.lockID
       return stream
     }
-    func beginAtQuorum() async throws -> Manifest {
+    func terms(of grant: PlaybackGrant, budget: StreamBudget? = nil) -> GrantTerms {
+      GrantTerms(
+        kind: .stream, playedID: grant.feature.playedID,
+        endMilliseconds: budget?.endsAtMilliseconds ?? GrantTerms.latestEnd(of: sessionID, .stream))
+    }
+    func beginAtQuorum() async throws -> (Manifest, GrantTerms) {
       let readAhead = streams.readAhead(account.userID)
       let grant = try await grants.grant(request, to: client)
       let lifetime = keepAlive == .media ? MediaSigner.Lifetime.metered(userID: account.userID) : .usual
@@ -74,7 +79,7 @@ struct StreamStarts {
         stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams,
         readAhead: readAhead)
       if keepAlive == .media { record(grant, sessionID, for: client) }
-      return manifest
+      return (manifest, terms(of: grant, budget: manifest.budget))
     }
     return try await decisions.recording(request.videoID, sessionID, for: client.profile) {
       guard let outageStarts, keepAlive == .heartbeat else { return try await beginAtQuorum() }
@@ -83,7 +88,8 @@ struct StreamStarts {
         let manifest = try writer.manifest(of: grant, request, sessionID, for: client)
         let start = OutageStart(
           userID: account.userID, stream: stream(of: grant), country: shelf.country(client.address))
-        return try await outageStarts.streams.begin(start, limit: grant.plan.limits.maxStreams) ? manifest : nil
+        let hasBegun = try await outageStarts.streams.begin(start, limit: grant.plan.limits.maxStreams)
+        return hasBegun ? (manifest, terms(of: grant)) : nil
       }
     }
   }

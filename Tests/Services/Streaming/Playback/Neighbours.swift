@@ -8,6 +8,7 @@ import Slots
 import TestCompany
 import TestWorld
 import Titles
+import Viewers
 import Web
 
 @testable import Playback
@@ -57,11 +58,13 @@ extension PlaybackService {
   convenience init(
     session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
-    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest
+    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest,
+    seller: (any PlanSeller)? = nil
   ) {
     let shelf = shelf ?? Shelf(clock: loop.clock)
     let rule = ViewingRule(
-      session: session, shelf: shelf, clock: loop.clock, needsPlan: false, grants: PlaybackDecision.grants)
+      session: session, shelf: shelf, clock: loop.clock, needsPlan: false, seller: seller,
+      grants: PlaybackDecision.grants)
     self.init(
       session: session, world: loop.world,
       origins: MediaOrigins(directory: directory, localHostID: host, hasBucket: false, entropy: loop.world.entropy),
