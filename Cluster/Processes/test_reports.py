@@ -37,7 +37,7 @@ def start_of_viewing() -> tuple[float, str]:
 def give_videos() -> None:
     """Only a title with a video earns minutes."""
     for title in ("metropolis-1927", "the-kid-1921", "faust-1926"):
-        cqlsh(1, "-e", f"CONSISTENCY ALL; INSERT INTO marquee.encodes (video_id) VALUES ('{title}')")
+        cqlsh(1, "-e", f"INSERT INTO marquee.encodes (video_id) VALUES ('{title}')")
 
 
 def watch(email: str, minutes: dict[str, int], nodes: list[int], began: float) -> None:
