@@ -92,7 +92,7 @@ final class OfflineViewings {
       isCompleted: viewing.isCompleted, offlineMilliseconds: min(viewing.playedMilliseconds, limit))
     guard try await rule.earnsMinutes(playback, by: profile, from: request.host) else {
       throw request.json["video_id"].refused(
-        "The profile had no download of this title at that time, and cannot play it now.")
+        "The profile has not downloaded this title, or the download had expired, and it cannot play the title now.")
     }
     _ = try await session.execute([
       PlaybackTable.insert(record, part: world.entropy.next()),
