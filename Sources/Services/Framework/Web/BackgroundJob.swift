@@ -1,6 +1,7 @@
 // Periodic work of a service. `JobRunner` runs one round of a job at a time, and the next round makes up for one that
 // fails. A round asks `JobRound` which partitions are this node's, and `JobLease` where only one node may act.
 
+import Sessions
 import World
 
 public struct BackgroundJob {
@@ -8,17 +9,21 @@ public struct BackgroundJob {
   public let name: String
   let interval: Duration
   let isPausable: Bool
+  let acceptsOneReplica: Bool
   let round: (JobRound) async throws -> Void
 
   /// The first round comes after one interval.
-  /// - Parameter isPausable: whether operators may pause it. Its work must then be able to wait.
+  /// - Parameters:
+  ///   - isPausable: whether operators may pause it. Its work must then be able to wait.
+  ///   - acceptsOneReplica: whether its statements go on without a quorum. Otherwise they throw.
   public init(
-    _ name: String, every interval: Duration, isPausable: Bool = false,
+    _ name: String, every interval: Duration, isPausable: Bool = false, acceptsOneReplica: Bool = false,
     round: @escaping (JobRound) async throws -> Void
   ) {
     self.name = name
     self.interval = interval
     self.isPausable = isPausable
+    self.acceptsOneReplica = acceptsOneReplica
     self.round = round
   }
 }
@@ -39,7 +44,11 @@ public final class JobRound {
 
   /// - Throws: what the job throws, else the first failure of its items.
   public func run(_ job: BackgroundJob) async throws {
-    try await job.round(self)
+    if job.acceptsOneReplica {
+      try await job.round(self)
+    } else {
+      try await OutagePolicy.requiringQuorum { try await job.round(self) }
+    }
     if let firstFailure { throw firstFailure }
   }
 

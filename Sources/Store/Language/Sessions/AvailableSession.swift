@@ -5,7 +5,7 @@
 // be had it is tried at ONE: an older answer is better than none, and what one replica keeps reaches the others
 // by hints and repair. That is so where replicas are down, late or broken; a wrong statement stays wrong, and an
 // overloaded node is not asked again. A statement carries its timestamp with it, so that writing twice is writing once.
-// Whoever asked is told how sure the answer is (`RequestContext`).
+// The client is told how sure the answer is (`RequestContext`). `OutagePolicy` says where it throws instead.
 //
 // What must never be wrong (payments, licences) goes through `strong`.
 
@@ -35,7 +35,13 @@ public final class AvailableSession {
   let clock: any Clock
   private let wholeUntil: () -> Int64?
   private let shared: Shared
-  private var needsQuorum = false
+  private let rule: QuorumRule
+
+  private enum QuorumRule {
+    /// As the task's `OutagePolicy` says.
+    case policy
+    case oneReplica, localQuorum, quorum
+  }
 
   /// One for all who act through one session, so that what is written in one tick has an order.
   private final class Shared {
@@ -45,40 +51,43 @@ public final class AvailableSession {
 
   /// - Parameter wholeUntil: when all nodes last answered, seconds since 1970; nil: nobody can say.
   public convenience init(session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil }) {
-    self.init(session, clock, wholeUntil, Shared())
+    self.init(session, clock, wholeUntil, Shared(), .policy)
   }
 
-  private init(_ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ shared: Shared) {
+  private init(
+    _ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ shared: Shared, _ rule: QuorumRule
+  ) {
     self.session = session
     self.clock = clock
     self.wholeUntil = wholeUntil
     self.shared = shared
+    self.rule = rule
+  }
+
+  private func with(_ session: Session, rule: QuorumRule? = nil) -> AvailableSession {
+    AvailableSession(session, clock, wholeUntil, shared, rule ?? self.rule)
   }
 
   /// The same for somebody else, such as the viewer whose request is served.
-  public func acting(for principal: Principal) -> AvailableSession {
-    AvailableSession(session.acting(for: principal), clock, wholeUntil, shared)
-  }
+  public func acting(for principal: Principal) -> AvailableSession { with(session.acting(for: principal)) }
 
   /// As `Session.sharing`.
-  public func sharing(maxAge: Duration) -> AvailableSession {
-    AvailableSession(session.sharing(maxAge: maxAge), clock, wholeUntil, shared)
-  }
+  public func sharing(maxAge: Duration) -> AvailableSession { with(session.sharing(maxAge: maxAge)) }
 
   /// As `Session.sharingScans`.
-  public var sharingScans: AvailableSession {
-    AvailableSession(session.sharingScans, clock, wholeUntil, shared)
-  }
+  public var sharingScans: AvailableSession { with(session.sharingScans) }
 
   /// As `Session.skippingSync`.
-  public var skippingSync: AvailableSession { AvailableSession(session.skippingSync, clock, wholeUntil, shared) }
+  public var skippingSync: AvailableSession { with(session.skippingSync) }
 
   /// For work under a lease: it runs at QUORUM, across datacenters, and never falls back to one replica.
-  public var atQuorum: AvailableSession {
-    let strict = AvailableSession(session, clock, wholeUntil, shared)
-    strict.needsQuorum = true
-    return strict
-  }
+  public var atQuorum: AvailableSession { with(session, rule: .quorum) }
+
+  /// Throws without a local quorum, in a request too.
+  public var needingQuorum: AvailableSession { with(session, rule: .localQuorum) }
+
+  /// Goes on with one replica, in a background job too.
+  public var acceptingOneReplica: AvailableSession { with(session, rule: .oneReplica) }
 
   /// For what must never be wrong.
   public var strong: StrongSession { StrongSession(session: session) }
@@ -170,18 +179,21 @@ public final class AvailableSession {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     var first = options
-    if needsQuorum {
+    if rule == .quorum {
       first.consistency = .quorum
       return session.execute(statement.text, statement.values, options: first, completion: completion)
     }
+    let policy = OutagePolicy.current
+    let mayFallBack = rule == .oneReplica || (rule == .policy && policy?.needsQuorum != true)
     // The second try needs time, too.
-    if let deadline = options.deadline { first.deadline = clock.now + (deadline - clock.now) / 2 }
+    if mayFallBack, let deadline = options.deadline { first.deadline = clock.now + (deadline - clock.now) / 2 }
     session.execute(statement.text, statement.values, options: first) { [session, wholeUntil] result in
-      guard case .failure(let failure) = result, failure.lacksReplicas else {
+      guard mayFallBack, case .failure(let failure) = result, failure.lacksReplicas else {
         options.context?.served(at: .quorum)
         return completion(result)
       }
       sometimes("a service asked one replica alone")
+      policy?.noteOneReplica()
       options.context?.served(at: .one(asOfSeconds: wholeUntil()))
       var options = options
       options.consistency = .one
