@@ -354,7 +354,7 @@ let modules: [Module] = [
     system: ["Glibc", "Synchronization"]),
   Module(
     "Sources/Commands/Connect",
-    imports: ["Base", "CLI", "Crypto", "Frames", "LocalSystem", "Loop", "Titles", "Web", "World"]),
+    imports: ["Base", "CLI", "Crypto", "Frames", "HTTP", "LocalSystem", "Loop", "Titles", "Web", "World"]),
   Module(
     "Sources/Commands/Configure",
     imports: [
@@ -413,8 +413,8 @@ let modules: [Module] = [
     "Sources/marquee",
     imports: [
       "Base", "CLI", "Configure", "Connect", "Crypto", "Data", "Edges", "Install", "LocalSystem", "Measure", "Nodetool",
-      "Operate", "Publish", "Serve", "Support", "World",
-    ], system: ["Glibc"], tests: ["Encoding", "Node", "Platform", "Web"]),
+      "Operate", "Platform", "Publish", "Serve", "Support", "Web", "World",
+    ], system: ["Glibc"], tests: ["Encoding", "Node"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
     "Tests/TestWeb",

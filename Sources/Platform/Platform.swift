@@ -69,6 +69,8 @@ public enum Platform {
 
   public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } }
 
+  public static var commands: [any DeclaredOperation] { Module.all.flatMap { $0.type.commands } }
+
   public static func modules(_ outside: Outside) -> ServiceModules {
     ServiceModules(tables: tables) { host in
       let assembly = try Assembly(host, outside)

@@ -7,9 +7,11 @@ import Install
 import Measure
 import Nodetool
 import Operate
+import Platform
 import Publish
 import Serve
 import Support
+import Web
 
 extension Command {
   /// The command that the words begin with, and the words left over.
@@ -32,6 +34,7 @@ extension Command {
       + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands
       + simulatorCommands + scaleCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
-      + launchCommands + installCommands + otherCommands + helpCommands
+      + launchCommands + installCommands + Platform.commands.map { $0.command("the operation") }
+      + otherCommands + helpCommands
   }
 }

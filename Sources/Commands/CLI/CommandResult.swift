@@ -17,6 +17,11 @@ public struct CommandResult {
   public init(_ json: JSON, lines: [String], status: Int32 = 0) {
     self.init(json, lines.joined(separator: "\n"), status: status)
   }
+
+  /// For a command that reports only what it has acted on, as in `{"removed": "slow"}`.
+  public init(_ name: String, _ subject: String, _ text: String) {
+    self.init(.object([JSON.Member(name, .string(subject))]), text)
+  }
 }
 
 extension OptionRule {

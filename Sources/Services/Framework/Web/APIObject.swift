@@ -1,5 +1,5 @@
 // A JSON object of the API, declared once. Its list of fields writes the JSON, gives the OpenAPI schema, reads a
-// request strictly and reads a response leniently.
+// request strictly, reads a response leniently, and reads what a row stores (`StoredObject.swift`).
 //
 //   struct Hold: APIObject {
 //     static let blank = Hold()
@@ -49,6 +49,7 @@ extension APIObject {
   }
 
   public static var fields: [RouteField] { schema(isRequest: false) }
+  public static var requestFields: [RouteField] { schema(isRequest: true) }
 
   /// Reads a response of any release. Unknown fields are ignored, as are values of another type.
   public init(response: JSON) {
@@ -71,6 +72,11 @@ extension APIObject {
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { .object(schema(isRequest: isRequest)) }
   public var apiJSON: JSON { json }
   public static func apiValue(_ json: JSON) -> Self? { json.members == nil ? nil : Self(response: json) }
+
+  public static func storedValue(_ json: JSON) -> Self? {
+    var value = blank
+    return json.members != nil && value.visit(.readStored(json)).isSound ? value : nil
+  }
 
   fileprivate static func schema(isRequest: Bool) -> [RouteField] {
     var value = blank
@@ -108,13 +114,14 @@ public struct APIFields {
     case describe(isRequest: Bool)
     case nameRequestFields
     case readResponse(JSON)
+    case readStored(JSON)
     case readRequest(RequestValue)
 
     var isRequest: Bool {
       switch self {
       case .write(let isRequest), .describe(let isRequest): isRequest
       case .nameRequestFields, .readRequest: true
-      case .readResponse: false
+      case .readResponse, .readStored: false
       }
     }
   }
@@ -125,6 +132,8 @@ public struct APIFields {
   fileprivate var names: [String] = []
   /// The first field of a request that was refused.
   fileprivate var problem: Problem?
+  /// False once a stored field has had another type.
+  fileprivate var isSound = true
 
   /// Writes a part of an object's fields.
   public static func members(_ list: (inout APIFields) -> Void) -> [JSON.Member] {
@@ -139,7 +148,7 @@ public struct APIFields {
   ///   - read: reads the field of a request, if it has other limits than the type's. It throws a `Problem`.
   public mutating func callAsFunction<Value: APIValue>(
     _ name: String, _ value: inout Value, _ note: @autoclosure () -> String = "", presence: Presence = .standard,
-    kind: @autoclosure () -> RouteField.Kind? = nil, format: String? = nil,
+    kind: @autoclosure () -> RouteField.Kind? = nil, format: String? = nil, option: FieldOption = .derived,
     read: ((RequestValue) throws -> Value)? = nil
   ) {
     if presence == .responseOnly, action.isRequest { return }
@@ -152,11 +161,15 @@ public struct APIFields {
     case .describe(let isRequest):
       let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain
-      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note()))
+      schema.append(
+        RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note(), option: option))
     case .nameRequestFields:
       names.append(name)
     case .readResponse(let json):
       if let member = json[name], let found = Value.apiValue(member) { value = found }
+    case .readStored(let json):
+      guard let member = json[name], member != .null || presence != .nullable else { return }
+      if let found = Value.storedValue(member) { value = found } else { isSound = false }
     case .readRequest(let request):
       guard problem == nil else { return }
       if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }

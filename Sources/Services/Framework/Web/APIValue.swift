@@ -10,6 +10,8 @@ public protocol APIValue {
   var apiJSON: JSON { get }
   /// Reads a part of a response; nil if it has another type.
   static func apiValue(_ json: JSON) -> Self?
+  /// Reads a part of a stored object; nil if it, or any part of it, has another type.
+  static func storedValue(_ json: JSON) -> Self?
   /// Reads a part of a request, within the default limits of `RequestValue`.
   init(request: RequestValue) throws(Problem)
 }
@@ -17,6 +19,7 @@ public protocol APIValue {
 extension APIValue {
   public static var apiFormat: String? { nil }
   public static var isAPIOptional: Bool { false }
+  public static func storedValue(_ json: JSON) -> Self? { apiValue(json) }
 }
 
 extension APIValue where Self: RawRepresentable<String> & CaseIterable {
@@ -48,6 +51,7 @@ extension Int: APIValue {
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { .integer }
   public var apiJSON: JSON { .integer(Int64(self)) }
   public static func apiValue(_ json: JSON) -> Int? { json.integer.map { Int($0) } }
+  public static func storedValue(_ json: JSON) -> Int? { Int64.storedValue(json).map { Int($0) } }
   public init(request: RequestValue) throws(Problem) { self.init(try Int64(request: request)) }
 }
 
@@ -56,6 +60,8 @@ extension Int64: APIValue {
   public static var apiFormat: String? { "int64" }
   public var apiJSON: JSON { .integer(self) }
   public static func apiValue(_ json: JSON) -> Int64? { json.integer }
+  /// Bounded, so that sums and shares do not overflow, whatever has been written into a row.
+  public static func storedValue(_ json: JSON) -> Int64? { json.integer.flatMap { $0.magnitude < 1 << 53 ? $0 : nil } }
   public init(request: RequestValue) throws(Problem) { self = try request.integer(in: .min ... .max) }
 }
 
@@ -94,6 +100,7 @@ extension Optional: APIValue where Wrapped: APIValue {
   public static var isAPIOptional: Bool { true }
   public var apiJSON: JSON { self?.apiJSON ?? .null }
   public static func apiValue(_ json: JSON) -> Wrapped?? { .some(Wrapped.apiValue(json)) }
+  public static func storedValue(_ json: JSON) -> Wrapped?? { Wrapped.storedValue(json).map { .some($0) } }
   public init(request: RequestValue) throws(Problem) { self = .some(try Wrapped(request: request)) }
 }
 
@@ -101,6 +108,10 @@ extension Array: APIValue where Element: APIValue {
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { .array(of: Element.apiKind(isRequest: isRequest)) }
   public var apiJSON: JSON { .array(map { $0.apiJSON }) }
   public static func apiValue(_ json: JSON) -> [Element]? { json.array?.compactMap { Element.apiValue($0) } }
+  public static func storedValue(_ json: JSON) -> [Element]? {
+    let values = json.array?.compactMap { Element.storedValue($0) }
+    return values?.count == json.array?.count ? values : nil
+  }
   public init(request: RequestValue) throws(Problem) {
     self = []
     for item in try request.items() { append(try Element(request: item)) }
@@ -112,6 +123,7 @@ extension Set: APIValue where Element: APIValue & Comparable {
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { [Element].apiKind(isRequest: isRequest) }
   public var apiJSON: JSON { sorted().apiJSON }
   public static func apiValue(_ json: JSON) -> Set? { [Element].apiValue(json).map { Set($0) } }
+  public static func storedValue(_ json: JSON) -> Set? { [Element].storedValue(json).map { Set($0) } }
   public init(request: RequestValue) throws(Problem) { self.init(try [Element](request: request)) }
 }
 
@@ -124,6 +136,11 @@ extension Dictionary: APIValue where Key == String, Value: APIValue {
     var values: [String: Value] = [:]
     for member in members { values[member.key] = Value.apiValue(member.value) }
     return values
+  }
+  public static func storedValue(_ json: JSON) -> [String: Value]? {
+    var values: [String: Value] = [:]
+    for member in json.members ?? [] { values[member.key] = Value.storedValue(member.value) }
+    return values.count == json.members?.count ? values : nil
   }
   public init(request: RequestValue) throws(Problem) {
     self = [:]

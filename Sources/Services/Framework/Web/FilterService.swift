@@ -29,7 +29,7 @@ public final class FilterService {
     session: AvailableSession, world: World, operations: @escaping () -> [String],
     isMember: @escaping (_ address: String) -> Bool
   ) {
-    self.session = session
+    self.session = session.acceptingOneReplica
     self.world = world
     self.operations = operations
     self.isMember = isMember
@@ -86,7 +86,18 @@ public final class FilterService {
     }
   }
 
-  private func put(_ filter: RequestFilter, seconds: Int64) async throws {
+  private func set(_ given: RequestFilter, for request: WebRequest) async throws {
+    var filter = given
+    filter.name = request.parameters["name"] ?? ""
+    _ = try request.json.optional("operation")?.oneOf(operations())
+    if case .mirror(let address) = filter.action, isMember(address) {
+      throw request.json["target"].refused("The mirror target must not be a node of this cluster.")
+    }
+    let seconds = filter.seconds.take() ?? Self.usualSeconds
+    try await read()
+    guard filters.count(where: { $0.name != filter.name }) < Self.maxFilters else {
+      throw Problem(409, "filters", "Too many filters", "The limit is \(Self.maxFilters). Remove one first.")
+    }
     _ = try await session.execute(
       "INSERT INTO marquee.request_filters (scope, name, filter) VALUES ('all', ?, ?) USING TTL ?",
       [.text(filter.name), .text(filter.json.text), .int(seconds)])
@@ -94,6 +105,10 @@ public final class FilterService {
   }
 
   private func remove(_ name: String) async throws {
+    try await read()
+    guard filters.contains(where: { $0.name == name }) else {
+      throw Problem(404, "no-filter", "There is no such filter")
+    }
     _ = try await session.execute(
       "DELETE FROM marquee.request_filters WHERE scope = 'all' AND name = ?", [.text(name)])
     try await read()
@@ -119,51 +134,29 @@ extension FilterService: Service {
 
   public var routes: [Route] {
     [
-      Route(
-        .get, "/filters", access: .operations, listener: .admin, operation: "filters",
-        summary: "Lists the active request filters.", answers: [(200, "The active filters.")],
-        result: .response(APIList<RequestFilter>.self)
-      ) { _ in
+      Self.list.route { _, _ in
         try await self.read()
-        return WebResponse(APIList(self.filters))
+        return APIList(self.filters)
       },
-      Route(
-        .put, "/filters/{name}", access: .operations, listener: .admin, operation: "setFilter",
-        summary: "Blocks, delays, fails or mirrors matching requests. Takes effect on every node within 5 seconds.",
-        body: .request(RequestFilter.self),
-        answers: [
-          (204, "The filter is set."), (400, "The request is malformed."), (409, "There are too many filters."),
-        ]
-      ) { request in
-        let name = request.parameters["name"] ?? ""
-        var filter = try RequestFilter(name, request.json, operations: self.operations())
-        if case .mirror(let address) = filter.action, self.isMember(address) {
-          throw request.json["target"].refused("The mirror target must not be a node of this cluster.")
-        }
-        let seconds = filter.seconds.take() ?? Self.usualSeconds
-        try await self.read()
-        guard self.filters.count(where: { $0.name != name }) < Self.maxFilters else {
-          throw Problem(409, "filters", "Too many filters", "The limit is \(Self.maxFilters). Remove one first.")
-        }
-        try await self.put(filter, seconds: seconds)
-        return WebResponse(204)
-      },
-      Route(
-        .delete, "/filters/{name}", access: .operations, listener: .admin, operation: "removeFilter",
-        summary: "Removes a filter.", answers: [(204, "The filter was removed."), (404, "No such filter.")]
-      ) { request in
-        try await self.read()
-        guard self.filters.contains(where: { $0.name == request.parameters["name"] }) else {
-          throw Problem(404, "no-filter", "There is no such filter")
-        }
-        try await self.remove(request.parameters["name"] ?? "")
-        return WebResponse(204)
-      },
+      Self.set.perform { request, filter in try await self.set(filter, for: request) },
+      Self.remove.perform { request, _ in try await self.remove(request.parameters["name"] ?? "") },
     ]
   }
 }
 
 extension FilterService {
+  public static let list = Operation<NoContent, APIList<RequestFilter>>(
+    .get, "/filters", access: .operations, listener: .admin, name: "filters",
+    summary: "Lists the active request filters.", command: ["filter", "list"], answers: [(200, "The active filters.")])
+  public static let set = Operation<RequestFilter, NoContent>(
+    .put, "/filters/{name}", access: .operations, listener: .admin, name: "setFilter",
+    summary: "Blocks, delays, fails or mirrors client requests for a time.", command: ["filter", "set"],
+    answers: [(204, "Every node applies the filter within 5 seconds."), (409, "There are too many filters.")])
+  public static let remove = Operation<NoContent, NoContent>(
+    .delete, "/filters/{name}", access: .operations, listener: .admin, name: "removeFilter",
+    summary: "Removes a request filter.", command: ["filter", "remove"],
+    answers: [(204, "The filter was removed."), (404, "No such filter.")])
+
   public static let tables = [
     ServiceTable(
       "marquee.request_filters",

@@ -181,7 +181,7 @@ extension RouteTable {
     var members: [JSON.Member] = []
     let result = content(route.result, isRequest: false)
     let failure = route.failure.map { content($0, isRequest: false) } ?? problemContent
-    for answer in route.answers {
+    for answer in route.answers + standardAnswers(of: route) {
       var response = [JSON.Member("description", .string(answer.meaning))]
       let hasNone = answer.status == 204 || answer.status == 304
       if let content = answer.status >= 400 ? failure : hasNone ? nil : result {
@@ -197,6 +197,13 @@ extension RouteTable {
     members.append(
       JSON.Member("default", .object(["description": "Any other failure.", "content": problemContent])))
     return .object(members)
+  }
+
+  /// Those that a route need not list.
+  private static func standardAnswers(of route: Route) -> [(status: Int, meaning: String)] {
+    var answers = [(status: 503, meaning: "The node is busy, or too few nodes are up.")]
+    if route.members != nil || !route.query.isEmpty { answers.insert((400, "The request is malformed."), at: 0) }
+    return answers.filter { answer in !route.answers.contains { $0.status == answer.status } }
   }
 
   private static let problemContent = JSON.object([

@@ -51,16 +51,24 @@ extension RequestFilter: APIListItem {
     // The action decides which of its parameters count, so `validate` reads them.
     func later<Value>(_: RequestValue) -> Value? { nil }
     field("name", &name, presence: .responseOnly)
-    field("percent", &percent, "Percentage of matching requests to affect. Default: 100.", presence: .defaulted) {
+    field("percent", &percent, "The percentage of requests affected (default: 100).", presence: .defaulted) {
       try $0.integer(in: 1...100)
     }
-    field("operation", &operation, "The operationId to match. Default: all API operations.")
-    field("subject", &subject, "The token subject to match, such as a user ID. Default: all.")
-    field("action", &actionName, kind: .oneOf(Self.actions)) { try $0.oneOf(Self.actions) }
-    field("delay_ms", &delayMilliseconds, "For delay: the time to wait, in milliseconds.", read: later)
-    field("status", &status, "For fail: the status to return. Default: 503.", read: later)
-    field("target", &target, "For mirror: the host:port that receives the copies.", read: later)
-    field("lasts_s", &seconds, "Seconds until the filter expires. Default: 3600.") { try $0.integer(in: 1...86_400) }
+    field(
+      "operation", &operation, "An OpenAPI operation ID, such as videos (default: all).",
+      option: .named("--operation", value: "NAME"))
+    field(
+      "subject", &subject, "Only this account or token subject (default: all).",
+      option: .named("--subject", value: "ID"))
+    field("action", &actionName, kind: .oneOf(Self.actions), option: .position("ACTION")) { try $0.oneOf(Self.actions) }
+    field("delay_ms", &delayMilliseconds, "For delay: the delay in milliseconds.", option: .named("--ms"), read: later)
+    field("status", &status, "For fail: the HTTP status (default: 503).", read: later)
+    field(
+      "target", &target, "For mirror: where to send the copies.", option: .named("--to", value: "HOST:PORT"),
+      read: later)
+    field("lasts_s", &seconds, "How many seconds the filter lasts (default: 3600).", option: .named("--seconds")) {
+      try $0.integer(in: 1...86_400)
+    }
   }
 
   public mutating func validate(_ request: RequestValue) throws(Problem) {

@@ -61,13 +61,18 @@ public struct RouteField: Sendable {
   public var format: String?
   public var isRequired: Bool
   public var note: String
+  public var option: FieldOption
 
-  public init(_ name: String, _ kind: Kind, format: String? = nil, isRequired: Bool = true, _ note: String = "") {
+  public init(
+    _ name: String, _ kind: Kind, format: String? = nil, isRequired: Bool = true, _ note: String = "",
+    option: FieldOption = .derived
+  ) {
     self.name = name
     self.kind = kind
     self.format = format
     self.isRequired = isRequired
     self.note = note
+    self.option = option
   }
 }
 
@@ -132,6 +137,23 @@ public final class Route {
     /// `{name}`, or `{name:uuid}` for what is a UUID.
     case one(String, format: String?)
     case rest(String)
+
+    static func all(of pattern: String) -> [Segment] {
+      pattern.dropFirst().split(separator: "/", omittingEmptySubsequences: false).map { text in
+        guard text.hasPrefix("{"), text.hasSuffix("}") else { return .literal(String(text)) }
+        let name = text.dropFirst().dropLast()
+        if name.hasSuffix("...") { return .rest(String(name.dropLast(3))) }
+        let parts = name.split(separator: ":").map(String.init)
+        return .one(parts[0], format: parts.count > 1 ? parts[1] : nil)
+      }
+    }
+
+    var parameter: String? {
+      switch self {
+      case .literal: nil
+      case .one(let name, _), .rest(let name): name
+      }
+    }
   }
 
   public init(
@@ -160,13 +182,7 @@ public final class Route {
     self.result = result
     self.failure = failure
     self.handler = handler
-    segments = pattern.dropFirst().split(separator: "/", omittingEmptySubsequences: false).map { text in
-      guard text.hasPrefix("{"), text.hasSuffix("}") else { return .literal(String(text)) }
-      let name = text.dropFirst().dropLast()
-      if name.hasSuffix("...") { return .rest(String(name.dropLast(3))) }
-      let parts = name.split(separator: ":").map(String.init)
-      return .one(parts[0], format: parts.count > 1 ? parts[1] : nil)
-    }
+    segments = Segment.all(of: pattern)
     literalCount = segments.count { if case .literal = $0 { true } else { false } }
     precondition(pattern.hasPrefix("/"), "a route's path \(pattern)")
     let names = body.members ?? query.map(\.name)

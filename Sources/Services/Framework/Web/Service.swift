@@ -33,6 +33,8 @@ public protocol Service: AnyObject {
   static var settings: [any SettingsGroup.Type] { get }
   /// The tables that it owns. They exist also where the service is not configured to run.
   static var tables: [ServiceTable] { get }
+  /// Those of its operations whose commands need no wording of their own.
+  static var commands: [any DeclaredOperation] { get }
 
   var routes: [Route] { get }
   var jobs: [BackgroundJob] { get }
@@ -85,6 +87,7 @@ public protocol Service: AnyObject {
 extension Service {
   public static var settings: [any SettingsGroup.Type] { [] }
   public static var tables: [ServiceTable] { [] }
+  public static var commands: [any DeclaredOperation] { [] }
   public var routes: [Route] { [] }
   public var jobs: [BackgroundJob] { [] }
   public var gauges: [ServiceGauge] { [] }
