@@ -45,6 +45,7 @@ def test_a_removed_window_or_a_declared_country_opens_no_title(directory):
         assert ada.statuses("film") == {403}
         assert "closed" in operate(cluster, "licence", "show", "film")
         secret = ["--secret-file", cluster.directory / "token-secret"]
+        operate(cluster, "title", "edit", "film", "--title", "Film", "--rating", "G")
         assert "film is closed" in cluster.run("title", "show", "film", *secret).stderr
         assert "No such title" in cluster.run("licence", "open", "flim", *secret).stderr
         assert "is empty" in cluster.run("licence", "add", "film", "--territories", "", *secret).stderr
