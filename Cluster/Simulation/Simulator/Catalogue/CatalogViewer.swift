@@ -33,6 +33,8 @@ final class CatalogViewer {
   private var removedAt: [String: Int64] = [:]
   /// By series.
   private var bookmarks: [String: Bookmark] = [:]
+  /// By series. A refused request may or may not have made a bookmark follow its episode there.
+  private var possibleBookmarks: [String: Bookmark] = [:]
   private var usesHeartbeat = false
   /// By video ID, as long as they are listed.
   private var downloads: [String: Download] = [:]
@@ -124,13 +126,17 @@ final class CatalogViewer {
     let title = model.series(of: id) ?? id
     let page = try ask(probe, "title", id)
     try probe.expect(page, "the page of \(probe.described(id))", isGranted: model.sees(viewer, id, at: probe.now))
-    guard page.isSuccess else { return nil }
+    // A bookmark follows its episode to another series, unless that has a newer one.
+    let candidates = bookmarks.filter { $0.key == title || model.series(of: $0.value.episode) == title }
+    let newest = candidates.values.max { $0.at < $1.at }
+    guard page.isSuccess else {
+      if let newest, newest.at > (possibleBookmarks[title]?.at ?? 0) { possibleBookmarks[title] = newest }
+      return nil
+    }
+    bookmarks[title] = newest
     for id in model[title].episodes ?? [] {
       if let own = progress(id), own.at > removedAt[title, default: 0] { stored[title, default: [:]][id] = own }
     }
-    // A bookmark follows its episode to another series, unless that has a newer one.
-    let candidates = bookmarks.filter { $0.key == title || model.series(of: $0.value.episode) == title }
-    bookmarks[title] = candidates.values.max { $0.at < $1.at }
     let expected = (model[title].episodes ?? []).filter { model.sees(viewer, $0, at: probe.now) }.map { id in
       let own = progress(id) ?? Progress()
       return model.plays(viewer, id, at: probe.now) ? "\(id) true \(own.position) \(own.isWatched)" : "\(id) false"
@@ -153,6 +159,7 @@ final class CatalogViewer {
     stored = stored.mapValues { $0.filter { !episodes.contains($0.key) } }
     removedAt[title] = probe.client.now
     bookmarks = bookmarks.filter { $0.key != title && !episodes.contains($0.value.episode) }
+    possibleBookmarks[title] = nil
   }
 
   // MARK: Playing
@@ -172,11 +179,14 @@ final class CatalogViewer {
     let episodes = model[title].episodes ?? []
     let isPlayable = { [viewer] in model.plays(viewer, $0, at: probe.now) }
     if id == title, !episodes.isEmpty {
-      let last = bookmarks[title]?.episode
-      let isBegun = last.flatMap { progress($0) }.map { $0.position > 0 || !$0.isWatched } == true
-      let rest = episodes.drop { $0 != last }.dropFirst(isBegun ? 0 : 1)
-      let expected = (rest + episodes).first(where: isPlayable)
-      try probe.expect(played == expected && offered == expected, "Play starts \(played), not \(expected ?? "")")
+      var lasts = [bookmarks[title]?.episode]
+      if let other = possibleBookmarks[title], other.at > (bookmarks[title]?.at ?? 0) { lasts.append(other.episode) }
+      let expected = lasts.compactMap { last in
+        let isBegun = last.flatMap { progress($0) }.map { $0.position > 0 || !$0.isWatched } == true
+        let rest = episodes.drop { $0 != last }.dropFirst(isBegun ? 0 : 1)
+        return (rest + episodes).first(where: isPlayable)
+      }
+      try probe.expect(expected.contains(played) && offered == played, "Play starts \(played), not \(expected)")
     }
     // Autoplay may wait at an episode that cannot be played, but passes over none that can.
     let later = episodes.drop { $0 != played }.dropFirst()
@@ -212,7 +222,9 @@ final class CatalogViewer {
       isGranted: series != nil && probe.model.plays(viewer, id, at: probe.now))
     guard let series, answer.isSuccess else { return }
     stored[series, default: [:]][id] = Progress(isWatched: isWatched, at: probe.client.now)
-    if isWatched, next == id { bookmarks[series] = Bookmark(episode: id, at: probe.client.now) }
+    if (isWatched && next == id) || bookmarks[series]?.episode == id {
+      bookmarks[series] = Bookmark(episode: id, at: probe.client.now)
+    }
   }
 
   /// Reports of what the viewer may play must count.
