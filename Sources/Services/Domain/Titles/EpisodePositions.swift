@@ -73,11 +73,12 @@ public struct EpisodePositions {
     let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
     if let last = try bookmark?.bookmark {
       progress.bookmark = last
+      progress.bookmarkTimestamp = writtenAt
       add(last, of: series, timestamp: writtenAt, to: &progress)
     }
     if search?.resumeMilliseconds != series.episodesDigest {
       if search == nil, bookmark != nil { try await addHistory(of: series, profileID, to: &progress) }
-      try await addMovedEpisodes(of: series, profileID, to: &progress, stored: stored, bookmarkTimestamp: writtenAt)
+      try await addMovedEpisodes(of: series, profileID, to: &progress, stored: stored)
     }
     // A player may have had its bookmark overwritten by one that did not notice it, and then have lost its node.
     let ids = series.episodeIDs
@@ -87,6 +88,7 @@ public struct EpisodePositions {
       let end = try (row.atMilliseconds &+ CivilTime.millisecondsPerDay) &* 1000
       add(viewing, of: series, timestamp: min(try row.writtenAtMicroseconds ?? 0, end), to: &progress)
     }
+    progress.updateBookmark()
     return progress
   }
 
@@ -140,8 +142,7 @@ public struct EpisodePositions {
 
   /// Reads all of the profile's positions, and copies those that `stored` lacks, with their own timestamps.
   private func addMovedEpisodes(
-    of series: Title, _ profileID: UUID, to progress: inout SeriesProgress, stored: SeriesProgress,
-    bookmarkTimestamp: Int64
+    of series: Title, _ profileID: UUID, to progress: inout SeriesProgress, stored: SeriesProgress
   ) async throws {
     let all: [EpisodePosition]
     let moved: MovedEpisodes
@@ -153,8 +154,11 @@ public struct EpisodePositions {
     var copies = progress.entries.filter { $1 != stored[$0] }.sorted { $0.key < $1.key }.map {
       Self.insert($1, as: $0, of: series.id, profileID, clearsMark: $1.markTimestamp > .min)
     }
-    let newest = moved.bookmarks.last.flatMap { $0.timestamp > bookmarkTimestamp ? $0 : nil }
-    if let newest { progress.bookmark = newest.bookmark }
+    let newest = moved.bookmarks.last.flatMap { $0.timestamp > progress.bookmarkTimestamp ? $0 : nil }
+    if let newest {
+      progress.bookmark = newest.bookmark
+      progress.bookmarkTimestamp = newest.timestamp
+    }
     guard featureLevel().allows(.episodePositions), !RequestContext.hasLackedQuorum else { return }
     copies += all.filter { $0.seriesID != series.id && isOutdatedMark($0) }.map {
       Self.insertSearchMark(

@@ -14,6 +14,8 @@ public struct SeriesProgress: Sendable {
 
   /// The series' bookmark, which is in the episode that was played last.
   public var bookmark: Bookmark?
+  /// Microseconds since 1970.
+  var bookmarkTimestamp: Int64 = 0
   var entries: [String: Entry] = [:]
 
   public init() {}
@@ -23,7 +25,15 @@ public struct SeriesProgress: Sendable {
   /// Nil if the profile has not begun the seasons.
   public func latestRegular(in series: Title) -> Bookmark? {
     let begun = series.episodes.lazy.filter { !$0.isSpecial && entries[$0.id] != nil }
-    guard let id = begun.max(by: { self[$0.id].timestamp < self[$1.id].timestamp })?.id else { return nil }
+    return begun.max { self[$0.id].timestamp < self[$1.id].timestamp }.map { viewing(of: $0.id) }
+  }
+
+  /// The bookmark's episode may have been played on while it was in another series.
+  mutating func updateBookmark() {
+    if let id = bookmark?.episodeID, self[id].timestamp > bookmarkTimestamp { bookmark = viewing(of: id) }
+  }
+
+  private func viewing(of id: String) -> Bookmark {
     let position = self[id].resumeMilliseconds
     return Bookmark(episodeID: id, positionMilliseconds: position, isCompleted: position == 0 && self[id].isWatched)
   }
