@@ -84,12 +84,13 @@ extension LicensingService: Service {
           (204, "The title is open."), (404, "No such title."), (409, "The title has licence windows."), Self.noQuorum,
         ]
       ) { request in
-        if try await !self.rights(of: request.videoID).isClosed { try await self.requireKnown(request.videoID) }
+        let wasClosed = try await self.rights(of: request.videoID).isClosed
         guard try await self.open(try request.videoID) else {
           throw Problem(
             409, "windows", "The title has licence windows",
             "To open it everywhere, first remove them with marquee licence remove.")
         }
+        if !wasClosed { try await self.requireKnown(request.videoID) }
         return WebResponse(204)
       },
     ]
