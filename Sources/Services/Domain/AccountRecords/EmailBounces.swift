@@ -28,33 +28,25 @@ public struct EmailBounces {
 
   private let strong: StrongSession
   private let clock: any Clock
-  private let featureLevel: () -> FeatureLevel
 
-  public init(strong: StrongSession, clock: any Clock, featureLevel: @escaping () -> FeatureLevel) {
+  public init(strong: StrongSession, clock: any Clock, featureLevel _: (() -> FeatureLevel)? = nil) {
     self.strong = strong
     self.clock = clock
-    self.featureLevel = featureLevel
   }
 
-  /// False while a node of the last release could change or erase an account, and leave its bounce.
-  public var areRemembered: Bool { featureLevel().allows(.accountEmails) }
-
   public func bounce(of userID: UUID) async throws -> EmailBounce? {
-    guard areRemembered else { return nil }
     let select = "SELECT bounced_at, reason FROM marquee_strong.email_bounces WHERE user_id = ?"
-    let row = try await ifTableExists { try await strong.read(select, [.uuid(userID)]).first }
+    let row = try await strong.read(select, [.uuid(userID)]).first
     return try row.map { EmailBounce(atMilliseconds: try $0.required("bounced_at"), reason: try $0.required("reason")) }
   }
 
   /// Does nothing unless the account still has this email address.
   /// - Parameter reason: must not contain an email address. A `MailFailure` has none.
   public func record(_ reason: String, at address: String, of userID: UUID) async throws {
-    guard areRemembered, try await isCurrent(address, of: userID) else { return }
-    _ = try await ifTableExists {
-      try await strong.settle(
-        "INSERT INTO marquee_strong.email_bounces (user_id, bounced_at, reason) VALUES (?, ?, ?) IF NOT EXISTS",
-        [.uuid(userID), .timestamp(clock.wallMilliseconds), .text(reason)])
-    }
+    guard try await isCurrent(address, of: userID) else { return }
+    _ = try await strong.settle(
+      "INSERT INTO marquee_strong.email_bounces (user_id, bounced_at, reason) VALUES (?, ?, ?) IF NOT EXISTS",
+      [.uuid(userID), .timestamp(clock.wallMilliseconds), .text(reason)])
     // A change of address or an erasure may have overtaken the insert.
     if try await !isCurrent(address, of: userID) { try await clear(userID) }
   }

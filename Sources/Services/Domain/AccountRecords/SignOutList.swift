@@ -43,7 +43,7 @@ public final class SignOutList {
   /// Every sign-out of a token issued from then on is listed. Seconds since 1970.
   private var coveredSince: Int64 = 0
 
-  /// - Parameter isReliable: whether every member writes the list, and this node's clock agrees with theirs.
+  /// - Parameter isReliable: whether this node's clock agrees with the other members'.
   public init(session: Session, clock: any Clock, isReliable: @escaping () -> Bool) {
     self.session = session
     self.clock = clock

@@ -10,7 +10,7 @@ import World
 
 public struct Entitlement: Equatable, Sendable {
   public let limits: PlanLimits
-  /// The write time of `users.subscription`. Nil where only the built-in plans exist.
+  /// The write time of `users.subscription`. Nil without billing.
   let stamp: Int64?
 
   public init(_ tier: Plan) { self.init(PlanLimits(tier), stamp: nil) }
@@ -68,7 +68,7 @@ public struct PlanCell {
   public init(
     _ userID: UUID, _ session: StrongSession, reading: Reading, seller: (any PlanSeller)?, withholdsPlans: Bool = false
   ) async throws {
-    let isStamped = seller?.supportsOwnPlans == true
+    let isStamped = seller != nil
     let read = isStamped ? UserTable.stampedTerms(of: userID) : UserTable.terms(of: userID)
     let session = session.acting(for: .user(userID))
     let user =
@@ -120,8 +120,7 @@ public struct Payer {
     _ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?, withholdsPlans: Bool = false, world: World
   ) async throws {
     let began = world.clock.wallMicroseconds
-    let plan =
-      seller?.supportsOwnPlans == true ? world.spawner.begin { try await seller?.stampedPlan(of: userID) } : nil
+    let plan = seller.map { seller in world.spawner.begin { try await seller.stampedPlan(of: userID) } }
     let cell = try await PlanCell(userID, session, reading: .serial, seller: seller, withholdsPlans: withholdsPlans)
     let sold = try await plan?.result().get() ?? nil
     let known = plan == nil ? nil : cell.entitlement(by: sold, readAtMicroseconds: began)

@@ -8,8 +8,6 @@ public protocol PlanSeller: AnyObject {
   var noPlan: Problem { get }
   /// For support, who wants to set a plan directly.
   var planIsBought: Problem { get }
-  /// False until every node can read the operator's own plans.
-  var supportsOwnPlans: Bool { get }
 
   /// What a new customer can buy, from this node's cache. Nil if nothing is sold in the country.
   func offers(in country: String) async throws -> PlanOffers?
@@ -30,6 +28,10 @@ public protocol PlanSeller: AnyObject {
   /// Works out how to continue a subscription that another system has sold, and changes nothing.
   /// - Throws: a `Problem` whose detail names the cause and the remedy.
   func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport
+}
+
+extension PlanSeller {
+  public var supportsOwnPlans: Bool { true }
 }
 
 public struct StampedPlan {

@@ -27,9 +27,6 @@ enum AccountFailure: ProblemConvertible, Equatable {
   case badCode
   case noAccount
   case noMailServer
-  /// It needs feature level 4.
-  case upgrading
-  case needsLevel5
   case tooManyEmails
 
   var problem: Problem {
@@ -50,10 +47,6 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .badCode: Problem(403, "code", "The code is invalid or has expired", "Request a new email.")
     case .noAccount: Problem(404, "no-account", "No account has this email address")
     case .noMailServer: Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
-    case .upgrading:
-      Problem(409, "feature-level", "This needs feature level 4", "An operator must finish the upgrade first.")
-    case .needsLevel5:
-      Problem(409, "feature-level", "This needs feature level 5", "An operator must finish the upgrade first.")
     case .tooManyEmails: Problem(429, "email-limit", "This address has been sent too many emails", "Try again later.")
     case .noProfile: Problem(404, "no-profile", "This account has no such profile")
     case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It does not need to be unlocked.")
@@ -72,7 +65,6 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .lastProfile: Problem(409, "profiles", "The last profile cannot be removed", "Add another profile first.")
     }
   }
-
 }
 
 extension LoginRefusal: ProblemConvertible {

@@ -82,7 +82,7 @@ struct AccountRoutes {
     try? await addEmailState(of: userID, to: &summary)
     guard let plan else { return summary }
     // Without a quorum the account is still shown, but not its limits.
-    let terms = seller?.supportsOwnPlans == true ? try? await seller?.terms(of: userID, tier: plan) : PlanTerms(plan)
+    let terms = seller == nil ? PlanTerms(plan) : try? await seller?.terms(of: userID, tier: plan)
     summary.planID = terms?.id
     summary.planName = terms?.name
     summary.maxStreams = terms?.limits.maxStreams

@@ -17,11 +17,11 @@ public final class AccountService: Service {
   public let routes: [Route]
   public let retentionRules: [RetentionRule]
   let registration: Registration
-  private let queue: EmailQueue
-  private let outbox: EmailOutbox?
-  private let outcomes: EmailOutcomes
+  let queue: EmailQueue
+  let outbox: EmailOutbox?
+  let outcomes: EmailOutcomes
+  let logger: Logger
   private let personalData: PersonalData
-  private let userMigration: UserMigration
   private let signOuts: SignOutList
   private let streams: Streams
 
@@ -32,13 +32,13 @@ public final class AccountService: Service {
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     grace: OutageGrace, world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
     isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
-    logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
+    logger: Logger, services: @escaping () -> [any Service], areUsersMigrating _: Any? = nil,
     featureLevel: @escaping () -> FeatureLevel, profileSettings: ProfileSettings = ProfileSettings()
   ) {
     let clock = world.clock
     let freePlan: Plan? = seller == nil && !withholdsPlans ? .basic : nil
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
-    let rest = ProfileRest(settings: profileSettings, streams: streams, clock: clock, featureLevel: featureLevel)
+    let rest = ProfileRest(settings: profileSettings, streams: streams, clock: clock)
     let tokens = bearerTokens.map(SessionTokens.init)
     let sessions = Sessions(store: store, tokens: tokens, grace: grace, rest: rest, clock: clock, level: featureLevel)
     let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
@@ -46,9 +46,9 @@ public final class AccountService: Service {
     let profiles = Profiles(
       store: store, available: available, strong: strong, passwords: passwords, clock: clock, services: services)
     let throttle = EmailThrottle(available: available, addresses: addresses, clock: clock)
-    queue = EmailQueue(available: available, world: world, featureLevel: featureLevel)
-    let bounces = EmailBounces(strong: strong, clock: clock, featureLevel: featureLevel)
-    let former = FormerAddresses(available: available, addresses: addresses, world: world, featureLevel: featureLevel)
+    queue = EmailQueue(available: available, world: world)
+    let bounces = EmailBounces(strong: strong, clock: clock)
+    let former = FormerAddresses(available: available, addresses: addresses, world: world)
     let changes = EmailChanges(table: changeTable, store: store, queue: queue, former: former, bounces: bounces)
     outbox = post.map { [queue] in
       let composer = EmailComposer(available: available, codes: codes, changes: changes, seller: seller, post: $0)
@@ -59,11 +59,11 @@ public final class AccountService: Service {
     registration = Registration(
       store: store, available: available, addresses: addresses, passwords: passwords, sessions: sessions,
       profiles: profiles, outbox: outbox, throttle: throttle, brand: brand, clock: clock, entropy: world.entropy,
-      plan: freePlan, areUsersMigrating: areUsersMigrating)
+      plan: freePlan)
     personalData = PersonalData(
       store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes,
       erasureEmails: outbox?.erasures, clock: clock, services: services)
-    userMigration = UserMigration(store: store, addresses: addresses, profiles: profiles, logger: logger)
+    self.logger = logger
     signOuts = store.signOuts
     self.streams = streams
     retentionRules = [sessions.retentionRule]
@@ -75,8 +75,7 @@ public final class AccountService: Service {
     let customers = CustomerList(
       available: available, addresses: addresses, personalData: personalData, seller: seller, spawner: world.spawner)
     let customerImport = CustomerImport(
-      store: store, addresses: addresses, queue: queue, seller: seller, freePlan: freePlan, sendsEmail: post != nil,
-      areUsersMigrating: areUsersMigrating)
+      store: store, addresses: addresses, queue: queue, seller: seller, freePlan: freePlan, sendsEmail: post != nil)
     let slots = SlotRoutes(streams: streams, downloads: downloads)
     let locks = ProfileLocks(
       available: available, strong: strong, profiles: profiles, passwords: passwords, sessions: sessions,
@@ -88,8 +87,7 @@ public final class AccountService: Service {
       strong: strong, addresses: addresses, sessions: sessions, streams: streams, downloads: downloads,
       personalData: personalData, seller: seller)
     let byCode = DeviceSignIn(
-      table: DeviceCodeTable(strong: strong, entropy: world.entropy), sessions: sessions, clock: clock,
-      featureLevel: featureLevel)
+      table: DeviceCodeTable(strong: strong, entropy: world.entropy), sessions: sessions, clock: clock)
     let browser = BrowserRoutes(registration: registration, sessions: sessions, byCode: byCode)
     routes = [
       session.signInRoutes, requests.routes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes,
@@ -143,5 +141,4 @@ public final class AccountService: Service {
   public func forget(profile profileID: UUID) async throws { try await erasedPeople.add(profile: profileID) }
   public func erased(among ids: PersonIDs) async throws -> Set<UUID> { try await erasedPeople.erased(among: ids) }
   public func eraseAgain(account userID: UUID) async throws { try await personalData.erase(userID) }
-  public func migrate(_ migration: Format1Migration) async throws { try await userMigration.run(migration) }
 }

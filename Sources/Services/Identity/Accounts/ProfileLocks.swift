@@ -106,7 +106,7 @@ struct ProfileLocks {
         result: .response(AccessToken.self)
       ) { request in
         let keepsPlaying = try request.query.optional("keep_playing")?.boolean() == true
-        let lockID = keepsPlaying ? try request.account.lockID.map(sessions.rest.resting) : nil
+        let lockID = keepsPlaying ? try request.account.lockID?.asRestingLock : nil
         return WebResponse(try await sessions.setUnlocked(lockID, on: request.account))
       },
     ]

@@ -2,7 +2,6 @@
 // refresh, so neither refreshing nor another profile's viewing keeps it open.
 
 import AccountRecords
-import Base
 import Slots
 import Viewers
 import Web
@@ -27,7 +26,6 @@ struct ProfileRest {
   let settings: ProfileSettings
   let streams: Streams
   let clock: any Clock
-  let featureLevel: () -> FeatureLevel
 
   /// The session as it is from this refresh on.
   func applied(to signIn: SignIn, in record: AccountRecord) async -> SignIn {
@@ -38,10 +36,7 @@ struct ProfileRest {
     }
     var next = signIn
     next.activeMilliseconds = active
-    if clock.wallMilliseconds - active >= Int64(settings.restSeconds) * 1000 { next.lockID = resting(lockID) }
+    if clock.wallMilliseconds - active >= Int64(settings.restSeconds) * 1000 { next.lockID = lockID.asRestingLock }
     return next
   }
-
-  /// An older node would refuse a heartbeat with a resting lock.
-  func resting(_ lockID: UUID) -> UUID { featureLevel().allows(.restingProfiles) ? lockID.asRestingLock : lockID }
 }

@@ -25,17 +25,10 @@ struct Registration {
   let entropy: any Entropy
   /// A new account's; nil unless the service is free.
   let plan: Plan?
-  /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
-  let areUsersMigrating: () -> Bool
 
   /// Makes an account with one profile, and signs its device in.
   /// - Parameter place: where the client comes from.
   func signUp(_ request: SignUpRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
-    if areUsersMigrating() {
-      throw Problem(
-        503, "busy", "Sign-ups are paused", "Users from an older release are being migrated. Retry shortly.",
-        retryAfterSeconds: 5)
-    }
     try await check(accepted: request.accepted ?? [:])
     let digest = try await addresses.digest(of: request.email)
     let userID = ids.id("account")

@@ -15,7 +15,6 @@ import World
 private final class FakeSeller: PlanSeller {
   let noPlan = Problem.inside("")
   let planIsBought = Problem.inside("")
-  let supportsOwnPlans = false
   var summary: SubscriptionSummary?
 
   func subscribe() {

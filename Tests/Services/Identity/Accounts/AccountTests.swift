@@ -120,8 +120,7 @@ final class AccountBed {
       bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
       brand: brand, post: post, isEmailPaused: { [letterbox] in letterbox.isPaused },
-      seller: seller, logger: .silent, services: { others.all }, areUsersMigrating: { false },
-      featureLevel: { level })
+      seller: seller, logger: .silent, services: { others.all }, featureLevel: { level })
     var isCutOff = { false }
     var options = DispatcherOptions()
     options.repeated = RepeatedRequests(

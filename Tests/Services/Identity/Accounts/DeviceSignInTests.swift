@@ -169,11 +169,6 @@ extension SiteAnswer {
     #expect(json["error"] == "invalid_request")
   }
 
-  @Test func noCodeIsIssuedDuringAnUpgrade() throws {
-    let older = try AccountBed(level: .three)
-    #expect(try older.site.ask(.post, "/api/v1/oauth/device_authorization", token: "", json: "").problem == "upgrading")
-  }
-
   @Test(arguments: ["http", "https"])
   func aBrowserGetsTheSessionCookie(scheme: String) throws {
     let origin = "Origin: \(scheme)://localhost"

@@ -51,16 +51,15 @@ import World
     #expect(bed.letterbox.letters == [expected])
   }
 
-  @Test(arguments: [FeatureLevel.three, .four])
-  func whatTheLastReleaseLeftIsSentOrReported(level: FeatureLevel) throws {
-    let bed = try AccountBed(level: level)
-    let user = try #require(bed.signUp().json?["user_id"]?.string)
-    #expect(bed.bed.rows("SELECT hour FROM marquee.letters").map { $0.hasPrefix("-") } == [level == .four])
+  @Test func requeuedEmailsAreSentOrReported() throws {
+    let bed = try AccountBed()
+    let user = try #require(bed.signUp().json?["user_id"]?.string.flatMap(UUID.init))
+    #expect(bed.bed.rows("SELECT hour FROM marquee.letters").map { $0.hasPrefix("-") } == [true])
+    try bed.deliver(after: .seconds(1))
     for hours: Int64 in [0, 3, 30, 300] {
       let seconds = bed.site.loop.clock.wallSeconds - hours * 3600
-      let values = "\(seconds / 3600), \(TimeUUIDs.make(microseconds: seconds * 1_000_000, random: 4)), \(user)"
-      #expect(
-        bed.bed.error("INSERT INTO marquee.letters (hour, id, user_id, kind) VALUES (\(values), 'password')") == "")
+      let id = TimeUUIDs.make(microseconds: seconds * 1_000_000, random: 4)
+      try bed.site.loop.run { try await bed.service.requeueEmail(id, kind: "password", to: user, tries: 0) }
     }
     try bed.deliver(after: .seconds(1))
     #expect(bed.letterbox.letters.count == 4 && dropped(bed) == 1)

@@ -15,7 +15,6 @@ import World
 private final class ChangingSeller: PlanSeller {
   let noPlan = Problem.inside("")
   let planIsBought = Problem.inside("")
-  let supportsOwnPlans = true
   var early: StampedPlan?
   private(set) var laterReads = 0
 

@@ -29,7 +29,6 @@ struct CustomerImport {
   /// For a customer whose row names no plan.
   let freePlan: Plan?
   let sendsEmail: Bool
-  let areUsersMigrating: () -> Bool
 
   private var available: AvailableSession { queue.available }
 
@@ -50,7 +49,7 @@ struct CustomerImport {
       ],
       answers: [
         (200, "What was done, or would be."), (400, "The query is malformed, or there are too many lines."),
-        (404, "Email is not configured."), (409, "The cluster is being upgraded."), (413, "The body is over 512 KiB."),
+        (404, "Email is not configured."), (413, "The body is over 512 KiB."),
         noQuorum,
       ], result: .response(CustomerImportReport.self)
     ) { WebResponse(try await run($0)) }
@@ -61,7 +60,6 @@ struct CustomerImport {
     guard lines.count <= ImportedCustomer.maxBatch else {
       throw Problem.badRequest("Send at most \(ImportedCustomer.maxBatch) customers in one request.")
     }
-    guard queue.isSharded, !areUsersMigrating() else { throw AccountFailure.upgrading }
     var billing = ImportedSubscription.Options()
     billing.stopsStripe = try request.query.optional("stop_stripe")?.boolean() ?? false
     billing.trustsFile = try request.query.optional("trust_file")?.boolean() ?? false

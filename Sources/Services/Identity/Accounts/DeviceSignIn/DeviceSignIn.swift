@@ -14,7 +14,6 @@ struct DeviceSignIn {
 
   private let table: DeviceCodeTable
   private let sessions: Sessions
-  private let featureLevel: () -> FeatureLevel
   private let clock: any Clock
   private let newCodes: AttemptLimit
   private let polls: AttemptLimit
@@ -22,10 +21,9 @@ struct DeviceSignIn {
   private let accountGuesses: AttemptLimit
   private let networkGuesses: AttemptLimit
 
-  init(table: DeviceCodeTable, sessions: Sessions, clock: any Clock, featureLevel: @escaping () -> FeatureLevel) {
+  init(table: DeviceCodeTable, sessions: Sessions, clock: any Clock) {
     self.table = table
     self.sessions = sessions
-    self.featureLevel = featureLevel
     self.clock = clock
     newCodes = AttemptLimit(burst: 60, intervalSeconds: 5, clock: clock)
     // With some allowance for network jitter.
@@ -39,11 +37,6 @@ struct DeviceSignIn {
 
   func begin(_ device: Device, from place: String) async throws -> DeviceCode {
     guard sessions.tokens != nil else { throw AccountFailure.noSecret }
-    // An older node would answer the later steps with 404.
-    guard featureLevel().allows(.signInByCode) else {
-      let reason = FeatureGate.signInByCode.level.refusal(of: "Signing in by code", at: featureLevel())
-      throw Problem(503, "upgrading", "Sign in with a password for now", reason)
-    }
     try newCodes.charge(place)
     let expiry = clock.wallMilliseconds + Self.lifetimeSeconds * 1000
     for _ in 0..<Self.maxCollisions {

@@ -17,10 +17,9 @@ struct BounceRoutes {
       Route(
         .put, Self.path, access: .support, listener: .admin, operation: "recordBounce",
         summary: "Records a hard bounce. The account then gets only the emails that someone asks for.",
-        answers: [(204, "The bounce is recorded."), Self.absent, (409, "The cluster is being upgraded."), noQuorum]
+        answers: [(204, "The bounce is recorded."), Self.absent, noQuorum]
       ) { request in
         let userID = try await addresses.customerID(request)
-        guard bounces.areRemembered else { throw AccountFailure.needsLevel5 }
         guard let address = try await addresses.strong.read(UserTable.user(userID))?.email else {
           throw AccountFailure.noAccount
         }

@@ -37,7 +37,7 @@ struct EmailChangeRoutes {
   private static let supportPath = "/accounts/{email}/email-change"
   private static let malformed = (400, "The request is malformed.")
   private static let badCode = (403, "The code is invalid or has expired.")
-  private static let conflict = (409, "The new email address has an account, or the cluster is being upgraded.")
+  private static let conflict = (409, "The new email address has an account.")
   private static let tooLate = (409, "The change is being applied.")
   private static let taken = Problem(
     409, "email-taken", "An account already has this email address", "Choose another one.", pointer: "/email")
@@ -120,7 +120,6 @@ struct EmailChangeRoutes {
 
   private func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> WebResponse {
     guard let outbox else { throw AccountFailure.noMailServer }
-    guard changes.queue.isSharded else { throw AccountFailure.upgrading }
     // A restore drops the timer that would have completed it.
     if let last = try await changes.table.read(userID), last.state == .applying { _ = try await changes.apply(last) }
     let digest = try await addresses.digest(of: new)

@@ -76,7 +76,7 @@ struct EmailChanges {
       guard try await table.move(change, to: .applying) else { return false }
       change.state = .applying
     }
-    let notice: EmailKind = try await former.add(change) ? .formerAddresses : .changed
+    try await former.add(change)
     guard try await switchAddress(change) else {
       try await table.move(change, to: .cancelled)
       return false
@@ -86,7 +86,7 @@ struct EmailChanges {
       return ((), [change.isBySupport ? AccountStore.forgetConfirmation(of: userID) : AccountStore.confirm(userID)])
     }
     try await bounces.clear(userID)
-    try await queue.add(notice, for: userID)
+    try await queue.add(.formerAddresses, for: userID)
     if change.isBySupport {
       try await queue.add(store.read(userID).awaitsFirstPassword ? .invitation : .address, for: userID)
     }

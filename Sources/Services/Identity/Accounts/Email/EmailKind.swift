@@ -2,14 +2,14 @@
 
 import Web
 
-/// The raw values are stored in the queue. All but the first two need feature level 4, and the last three level 5.
+/// The raw values are stored in the queue.
 enum EmailKind: String {
   case address, password, invitation
   /// To the new email address of a viewer's change.
   case confirmChange = "confirm_change"
   /// To the old email address, before a change by support.
   case announceChange = "announce_change"
-  /// To the old email address, after either change.
+  /// To the old email address, after either change. Only earlier releases queue it.
   case changed
   /// Sends nothing. When it is due, the account's change of email address is applied or completed.
   case changeTimer = "change_timer"

@@ -18,9 +18,6 @@ final class EmailOutbox {
   private static let overlapMilliseconds: Int64 = 10_000
   /// How often the partitions are read from their start, for rows that came later still or could not be handled.
   private static let rescanInterval = Duration.seconds(60)
-  private static let sweepInterval = Duration.seconds(300)
-  /// An email in an inactive partition is dropped at this age.
-  private static let maxAgeMilliseconds: Int64 = 5 * 86_400_000
 
   let erasures: ErasureEmails
   private let queue: EmailQueue
@@ -29,8 +26,6 @@ final class EmailOutbox {
   /// By partition, the last ID that was read. It spares reads the tombstones before it.
   private var cursors: [Int64: UUID] = [:]
   private var nextRescan = Instant(nanoseconds: 0)
-  private var nextSweep = Instant(nanoseconds: 0)
-  private var wasSharded = false
   private var immediateCount = 0
 
   private var clock: any Clock { queue.world.clock }
@@ -59,10 +54,12 @@ final class EmailOutbox {
     }
   }
 
+  /// Has the next round read the partitions from their start.
+  func rescan() { nextRescan = clock.now }
+
   var job: BackgroundJob {
     BackgroundJob("send_email", every: .seconds(5)) { [self] round in
       guard try await !isPaused() else { return }
-      if round.owns("send_email") { await round.each([()]) { try await sweep(round) } }
       try await drain(round)
     }
   }
@@ -94,7 +91,7 @@ final class EmailOutbox {
       nextRescan = clock.now + Self.rescanInterval
     }
     let recentID = TimeUUIDs.first(atMilliseconds: clock.wallMilliseconds - Self.overlapMilliseconds)
-    for partitions in queue.activePartitions {
+    for partitions in EmailQueue.partitions {
       var emails: [QueuedEmail] = []
       await round.concurrently(partitions.filter { round.owns(Int32($0)) }) { [self] partition in
         let cursor = cursors[partition]
@@ -107,30 +104,5 @@ final class EmailOutbox {
       if !emails.isEmpty { return emails.sorted { $0.dueMilliseconds < $1.dueMilliseconds } }
     }
     return []
-  }
-
-  /// Requeues the emails of inactive partitions, such as those that the last release never sent.
-  private func sweep(_ round: JobRound) async throws {
-    guard clock.now >= nextSweep || wasSharded != queue.isSharded else { return }
-    wasSharded = queue.isSharded
-    let partitions = try await queue.storedPartitions()
-    nextSweep = clock.now + Self.sweepInterval
-    for hour in partitions where hour >= 0 && (queue.isSharded || hour < queue.currentHour - 1) {
-      var emails: [QueuedEmail] = []
-      repeat {
-        emails = try await queue.due(in: hour, after: emails.last?.id, limit: 64)
-        await round.concurrently(emails) { try await self.requeue($0) }
-      } while !emails.isEmpty && !Task.isCancelled
-      cursors = [:]
-    }
-  }
-
-  private func requeue(_ email: QueuedEmail) async throws {
-    guard clock.wallMilliseconds - email.dueMilliseconds > Self.maxAgeMilliseconds else {
-      return try await queue.reactivate(email)
-    }
-    try await queue.remove(email)
-    guard email.userID != .blank else { return }
-    outcomes.dropped(email.kind.rawValue, to: email.userID, .expired, cause: "it was queued more than five days ago")
   }
 }

@@ -1,6 +1,5 @@
 // The table of queued account emails. A row names the account and not its email address, so an erasure leaves none
-// behind. From feature level 4, each priority has its own partitions. Before that, an hour's emails share one, which is
-// where nodes of the last release look for them.
+// behind. Each priority has its own partitions.
 
 import AccountRecords
 import Base
@@ -24,8 +23,8 @@ struct EmailQueue {
   static let table = ServiceTable(
     "marquee.letters",
     """
-    Emails that wait to be sent. A negative hour is one of the eight shards of a priority. Below feature level 4, it
-    is the hour since 1970. The recipient's address is stored only with the account.
+    Emails that wait to be sent. hour is negative, and names one of the eight shards of a priority. The recipient's
+    address is stored only with the account.
     """,
     """
     (hour INT, id TIMEUUID, user_id UUID, kind TEXT, tries INT, PRIMARY KEY ((hour), id)) WITH gc_grace_seconds =
@@ -35,23 +34,17 @@ struct EmailQueue {
 
   let available: AvailableSession
   let world: World
-  let featureLevel: () -> FeatureLevel
   private let trimmer: QueueTrimmer
 
-  init(available: AvailableSession, world: World, featureLevel: @escaping () -> FeatureLevel) {
+  init(available: AvailableSession, world: World) {
     self.available = available
     self.world = world
-    self.featureLevel = featureLevel
     trimmer = QueueTrimmer(table: "marquee.letters", partition: "hour = ?", order: .timeUUID("id"), session: available)
   }
 
-  var isSharded: Bool { featureLevel().allows(.shardedEmails) }
-  var currentHour: Int64 { world.clock.wallSeconds / 3600 }
-
-  /// The partitions that are sent from, by priority.
-  var activePartitions: [[Int64]] {
-    guard isSharded else { return [[currentHour - 1, currentHour]] }
-    return EmailKind.Priority.allCases.map { priority in (0..<Self.shards).map { Self.partition(priority, shard: $0) } }
+  /// By priority.
+  static let partitions = EmailKind.Priority.allCases.map { priority in
+    (0..<shards).map { partition(priority, shard: $0) }
   }
 
   private static func partition(_ priority: EmailKind.Priority, shard: Int64) -> Int64 {
@@ -60,23 +53,16 @@ struct EmailQueue {
 
   @discardableResult
   func add(_ kind: EmailKind, for userID: UUID, tries: Int64 = 0, afterSeconds: Int64 = 0) async throws -> QueuedEmail {
-    let id = world.timeUUIDs.next(after: UInt32(afterSeconds))
-    return try await insert(QueuedEmail(partition: 0, id: id, userID: userID, kind: kind, tries: tries))
+    try await add(kind, for: userID, id: world.timeUUIDs.next(after: UInt32(afterSeconds)), tries: tries)
   }
 
-  /// Moves an email out of a partition that is no longer active. It keeps its ID, so a repeated move adds no copy.
-  func reactivate(_ email: QueuedEmail) async throws {
-    if try await insert(email).partition != email.partition { try await remove(email) }
-  }
-
-  private func insert(_ email: QueuedEmail) async throws -> QueuedEmail {
-    var email = email
-    let shard = Self.partition(email.kind.priority, shard: Int64(email.userID.low % UInt64(Self.shards)))
-    email.partition = isSharded ? shard : max(currentHour, email.dueMilliseconds / 3_600_000)
+  @discardableResult
+  func add(_ kind: EmailKind, for userID: UUID, id: UUID, tries: Int64) async throws -> QueuedEmail {
+    let partition = Self.partition(kind.priority, shard: Int64(userID.low % UInt64(Self.shards)))
     _ = try await available.execute(
       "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
-      [.int(email.partition), .uuid(email.id), .uuid(email.userID), .text(email.kind.rawValue), .int(email.tries)])
-    return email
+      [.int(partition), .uuid(id), .uuid(userID), .text(kind.rawValue), .int(tries)])
+    return QueuedEmail(partition: partition, id: id, userID: userID, kind: kind, tries: tries)
   }
 
   func remove(_ email: QueuedEmail) async throws {
@@ -99,8 +85,8 @@ struct EmailQueue {
     }
   }
 
-  /// It scans the table.
-  func storedPartitions() async throws -> [Int64] {
+  /// It scans the table, because a restored backup may have partitions that no migration step has moved yet.
+  private func storedPartitions() async throws -> [Int64] {
     var partitions: [Int64] = []
     try await available.scan("SELECT DISTINCT hour FROM marquee.letters", pageRows: 500, spawner: world.spawner) {
       partitions += try $0.map { try $0.required("hour") }

@@ -33,12 +33,8 @@ struct EmailRequestRoutes {
         body: .request(EmailRequest.self),
         answers: [
           (204, "An email is sent if the address has an account with a subscription."), Self.malformed, noEmail,
-          (409, "The cluster is being upgraded."), noQuorum,
         ]
-      ) { request in
-        guard changes.queue.featureLevel().allows(.accountEmails) else { throw AccountFailure.needsLevel5 }
-        return try await send(.cancellation, to: EmailRequest(request: request.json).email)
-      },
+      ) { try await send(.cancellation, to: EmailRequest(request: $0.json).email) },
       Route(
         .post, "/api/v1/account/confirmation-emails", access: .account, operation: "resendConfirmation",
         summary: "Sends the email that confirms the account's email address again.",

@@ -31,7 +31,6 @@ final class ErasureEmails {
 
   /// Call it before the erasure: the confirmation, and the notices that former email addresses are still owed.
   func prepare(for userID: UUID) async throws -> [Waiting] {
-    guard delivery.queue.featureLevel().allows(.accountEmails) else { return [] }
     var emails: [Waiting] = []
     for kind in [EmailKind.formerAddresses, .erased] {
       emails += try await delivery.composer.emails(kind, of: userID).map {

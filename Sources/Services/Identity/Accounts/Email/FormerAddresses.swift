@@ -23,12 +23,9 @@ struct FormerAddresses {
   let available: AvailableSession
   let addresses: EmailDirectory
   let world: World
-  let featureLevel: () -> FeatureLevel
 
   /// Call it before the address changes. It can be repeated.
-  /// - Returns: false during an upgrade, when only the last change's old address can be told.
-  func add(_ change: EmailChange) async throws -> Bool {
-    guard featureLevel().allows(.accountEmails) else { return false }
+  func add(_ change: EmailChange) async throws {
     let keys = try await addresses.keys()
     let key = keys.sealingKey(of: change.new)
     let earlier = try await untold(of: change.userID, current: change.old)
@@ -38,14 +35,12 @@ struct FormerAddresses {
         "INSERT INTO marquee.former_addresses (user_id, digest, change_id, address) VALUES (?, ?, ?, ?)",
         [.uuid(change.userID), .blob(keys.digest(of: address)), .uuid(change.id), .blob(sealed)])
     }
-    return try await ifTableExists { try await available.execute(inserts) } != nil
+    _ = try await available.execute(inserts)
   }
 
   func untold(of userID: UUID, current: EmailAddress) async throws -> [EmailAddress] {
     let select = "SELECT address FROM marquee.former_addresses WHERE user_id = ?"
-    guard let rows = try await ifTableExists({ try await available.execute(select, [.uuid(userID)]) }) else {
-      return []
-    }
+    let rows = try await available.execute(select, [.uuid(userID)])
     let key = try await addresses.keys().sealingKey(of: current)
     let texts = try rows.compactMap { key.open((try $0.required("address") as Blob).bytes) }
     return Set(texts.map { String(decoding: $0, as: UTF8.self) }).sorted().compactMap { EmailAddress($0) }
@@ -58,8 +53,6 @@ struct FormerAddresses {
 
   func erase(_ userID: UUID) async throws {
     let deletion = SimpleStatement("DELETE FROM marquee.former_addresses WHERE user_id = ?", [.uuid(userID)])
-    try await ifTableExists {
-      try await available.execute(deletion, timestampMicroseconds: Person.endMicroseconds(world.clock))
-    }
+    _ = try await available.execute(deletion, timestampMicroseconds: Person.endMicroseconds(world.clock))
   }
 }

@@ -1,0 +1,29 @@
+// Emails move from their hours into the shards.
+
+import Base
+import TestCompany
+import TestStore
+import Testing
+import Web
+import World
+
+@testable import Platform
+
+@Suite struct Step4EmailsTests {
+  @Test func aRunThatStopsAnywhereIsCompletedByTheNext() throws {
+    let bed = try AccountStepBed()
+    let company = bed.company
+    let now = company.now / 1000
+    func id(hoursAgo: Int64) -> UUID { TimeUUIDs.make(microseconds: (now - hoursAgo * 3600) * 1_000_000, random: 4) }
+    try bed.interruptEverywhere(.emailShards) {
+      try company.cql("TRUNCATE marquee.letters")
+      for hours: Int64 in [-2, 0, 30, 300] {
+        let values = "\(now / 3600 - hours), \(id(hoursAgo: hours)), \(Company.id(8)), 'password', 2"
+        try company.cql("INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (\(values))")
+      }
+    } check: {
+      let expected = [30, 0, -2].map { "-1|\(id(hoursAgo: $0))|\(Company.id(8))|password|2" }
+      #expect(company.bed.rows("SELECT hour, id, user_id, kind, tries FROM marquee.letters") == expected)
+    }
+  }
+}
