@@ -30,7 +30,7 @@ public struct AccountWatchers {
 
   func all(of userID: UUID) async throws(QueryFailure) -> [UUID] {
     let select = "SELECT watcher FROM marquee_strong.account_watchers WHERE user_id = ?"
-    let rows = try await session.readCommittedIfCreated(SimpleStatement(select, [.uuid(userID)])) ?? .none
+    let rows = try await session.readCommitted(SimpleStatement(select, [.uuid(userID)]))
     return try rows.map { row throws(QueryFailure) in try row.required("watcher") }
   }
 
@@ -48,14 +48,13 @@ public struct AccountWatchers {
     }
   }
 
-  /// - Returns: nil if there are too many, or an upgrade has not added the table yet.
+  /// - Returns: nil if there are too many.
   public func changedAccounts(for watcher: UUID, sinceSeconds: Int64) async throws(QueryFailure) -> [UUID]? {
     let select = SimpleStatement(
       "SELECT user_id FROM marquee_strong.account_notices WHERE watcher = ? AND at >= ? LIMIT \(Self.maxNotices)",
       [.uuid(watcher), .timestamp(sinceSeconds * 1000)])
-    guard let rows = try await session.readCommittedIfCreated(select), rows.count < Self.maxNotices,
-      rows.pagingState == nil
-    else { return nil }
+    let rows = try await session.readCommitted(select)
+    guard rows.count < Self.maxNotices, rows.pagingState == nil else { return nil }
     return try rows.map { row throws(QueryFailure) in try row.required("user_id") }
   }
 

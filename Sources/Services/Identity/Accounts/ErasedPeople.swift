@@ -21,20 +21,16 @@ struct ErasedPeople {
 
   func add(profile id: UUID) async throws {
     let insert = "INSERT INTO marquee_strong.erased_profiles (digest) VALUES (?)"
-    try await ifTableExists {
-      try await strong.write(
-        SimpleStatement(insert, [Self.digest(of: id)]),
-        or: SimpleStatement("\(insert) IF NOT EXISTS", [Self.digest(of: id)]))
-    }
+    try await strong.write(
+      SimpleStatement(insert, [Self.digest(of: id)]),
+      or: SimpleStatement("\(insert) IF NOT EXISTS", [Self.digest(of: id)]))
   }
 
   func erased(among ids: PersonIDs) async throws -> Set<UUID> {
     let reads =
       ids.accounts.sorted().map { (id: $0, read: AccountStore.isErased($0)) }
       + ids.profiles.sorted().map { (id: $0, read: Self.isErased(profile: $0)) }
-    let answers = try await spawner.map(reads, atOnce: Self.maxReadsAtOnce) { item in
-      try await ifTableExists { try await strong.readCommitted(item.read) } ?? false
-    }
+    let answers = try await spawner.map(reads, atOnce: Self.maxReadsAtOnce) { try await strong.readCommitted($0.read) }
     return Set(zip(reads, answers).filter(\.1).map(\.0.id))
   }
 

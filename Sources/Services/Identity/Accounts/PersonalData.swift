@@ -55,9 +55,7 @@ struct PersonalData {
   let clock: any Clock
   let services: () -> [any Service]
 
-  func details(of userID: UUID) async throws -> AccountDetails {
-    try await ifTableExists { try await available.read(AccountDetails.of(userID)) } ?? AccountDetails()
-  }
+  func details(of userID: UUID) async throws -> AccountDetails { try await available.read(AccountDetails.of(userID)) }
 
   /// - Parameter milliseconds: long lists have only what is older than this.
   func export(_ account: Account, before milliseconds: Int64) async throws -> JSON {
@@ -108,9 +106,7 @@ struct PersonalData {
     for id in person.profileIDs { try await profiles.clearAway(profile: id) }
     for service in services() { try await service.forget(account: userID) }
     try await emailChanges.forget(userID, keeping: Hex.decode(address))
-    try await ifTableExists {
-      try await session.execute(AccountDetails.delete(userID), timestampMicroseconds: Person.endMicroseconds(clock))
-    }
+    _ = try await session.execute(AccountDetails.delete(userID), timestampMicroseconds: Person.endMicroseconds(clock))
     // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
     let ofAccount = ProfileTable.deleteAll(of: userID) + [UserTable.delete(userID)]
     _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))

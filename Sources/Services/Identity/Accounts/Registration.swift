@@ -35,8 +35,7 @@ struct Registration {
     guard [nil, userID].contains(try await addresses.owner(of: digest)) else { throw AccountFailure.addressTaken }
     let password = try await passwords.hashed(request.password, from: place)
     if request.language != nil || request.accepted != nil {
-      let details = AccountDetails.update(userID, language: request.language, accepted: request.accepted)
-      try await ifTableExists { try await available.write(details) }
+      try await available.write(AccountDetails.update(userID, language: request.language, accepted: request.accepted))
     }
     // The email address is claimed last, so that a crash before then leaves it free.
     let device = try await sessions.open(userID, ids, request.device, password: nil, setting: password)

@@ -14,12 +14,12 @@ struct StaffMember {
   let totp: TOTPState
   fileprivate let storedTOTP: String?
 
-  init(_ row: ResultRow, totp stored: String?) throws {
+  init(_ row: ResultRow) throws {
     name = try row.required("name")
     version = try row.required("version")
     password = try row.required("password")
     roles = try row.optional("roles") ?? []
-    storedTOTP = stored
+    storedTOTP = try row.optional("totp")
     totp = try storedTOTP.map(TOTPState.init(text:)) ?? TOTPState()
   }
 }
@@ -55,15 +55,8 @@ public final class StaffDirectory {
   func member(_ name: String) async throws -> StaffMember? { try await read(Self.whereName, [.text(name)]).first }
 
   private func read(_ condition: String, _ values: [CQLValue]) async throws -> [StaffMember] {
-    let rest = "name, version, password, roles FROM \(Self.table.qualifiedName) \(condition)"
-    do {
-      return try await session.read("SELECT totp, \(rest)", values).map {
-        try StaffMember($0, totp: $0.optional("totp"))
-      }
-    } catch QueryFailure.invalid(let message) where message.contains("Undefined column name totp") {
-      // An upgraded cluster gets the column a little after this node has started. Until then nobody can enrol.
-      return try await session.read("SELECT \(rest)", values).map { try StaffMember($0, totp: nil) }
-    }
+    let select = "SELECT name, version, password, roles, totp FROM \(Self.table.qualifiedName) \(condition)"
+    return try await session.read(select, values).map(StaffMember.init)
   }
 
   /// Whether the member has been neither changed nor removed since signing in.

@@ -57,12 +57,6 @@ import Web
     #expect(try site.ask(.get, "/staff", token: token, json: "").status == 401)
   }
 
-  @Test func membersSignInBeforeAnUpgradeHasAddedTheTOTPColumn() throws {
-    let session = bed.available
-    _ = try site.loop.run { try await session.execute("ALTER TABLE marquee_strong.staff DROP totp") }
-    #expect(try site.ask(.get, "/staff", token: hire("olga", "operator"), json: "").status == 200)
-  }
-
   @Test func theAuditLogNamesSearchedAccountsAndEnrolments() throws {
     let token = try hire("sam", "support")
     let userID = try #require(try bed.signUp().json?["user_id"]?.string)

@@ -45,12 +45,10 @@ struct EmailChangeTable {
   let entropy: any Entropy
 
   private func row(of userID: UUID) async throws -> ResultRow? {
-    try await ifTableExists {
-      try await strong.read(
-        "SELECT id, state, old_address, new_address, password_mark, expires_at, due_at, applied_id"
-          + " FROM marquee_strong.email_changes WHERE user_id = ?", [.uuid(userID)]
-      ).first
-    }
+    try await strong.read(
+      "SELECT id, state, old_address, new_address, password_mark, expires_at, due_at, applied_id"
+        + " FROM marquee_strong.email_changes WHERE user_id = ?", [.uuid(userID)]
+    ).first
   }
 
   func lastAppliedID(of userID: UUID) async throws -> UUID? { try await row(of: userID)?.optional("applied_id") }
@@ -77,15 +75,13 @@ struct EmailChangeTable {
   func unfinished(_ session: AvailableSession, spawner: Spawner) async throws -> [UUID] {
     var userIDs: [UUID] = []
     let select = "SELECT user_id, state, password_mark FROM marquee_strong.email_changes"
-    try await ifTableExists {
-      try await session.scan(select, pageRows: 500, spawner: spawner) { rows in
-        for row in rows {
-          let state: EmailChange.State? = try row.optional("state")
-          let mark: String? = try row.optional("password_mark")
-          if state == .applying || (state == .pending && mark == nil) { userIDs.append(try row.required("user_id")) }
-        }
-        return true
+    try await session.scan(select, pageRows: 500, spawner: spawner) { rows in
+      for row in rows {
+        let state: EmailChange.State? = try row.optional("state")
+        let mark: String? = try row.optional("password_mark")
+        if state == .applying || (state == .pending && mark == nil) { userIDs.append(try row.required("user_id")) }
       }
+      return true
     }
     return userIDs
   }

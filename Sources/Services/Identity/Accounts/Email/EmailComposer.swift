@@ -74,9 +74,9 @@ struct EmailComposer {
   }
 
   private func texts(for userID: UUID) async throws -> AccountEmails {
-    let details = try await ifTableExists { try await available.read(AccountDetails.of(userID)) }
+    let details = try await available.read(AccountDetails.of(userID))
     try await post.brand.load()
-    return AccountEmails(site: post.site, t: post.brand.translator(for: details?.language))
+    return AccountEmails(site: post.site, t: post.brand.translator(for: details.language))
   }
 
   private func isSubscribed(_ userID: UUID) async throws -> Bool {
