@@ -47,8 +47,13 @@ import Testing
     #expect((0..<20).count { _ in isRenewed(after: 20) } == 13)
   }
 
-  @Test func withoutItsInboxANodeReadsTheAccount() {
-    #expect(bed.bed.error("DROP TABLE marquee_strong.account_notices") == "")
+  @Test func withAnOverfullInboxANodeReadsTheAccount() throws {
+    let watcher = try #require(bed.bed.rows("SELECT watcher FROM marquee_strong.account_watchers").first)
+    for person in 0..<2_000 {
+      let values = "\(watcher), \(bed.site.loop.clock.wallMilliseconds), \(UUID(random: 0, UInt64(person)))"
+      #expect(
+        bed.bed.error("INSERT INTO marquee_strong.account_notices (watcher, at, user_id) VALUES (\(values))") == "")
+    }
     #expect(isRenewed(after: 1) && isRenewed(after: 1))
     endWithoutNotice()
     #expect(!isRenewed(after: 0))
