@@ -20,7 +20,7 @@ public struct ProfileEpochs {
   private let writer: Int64
 
   public init(session: AvailableSession, entropy: any Entropy) {
-    self.session = session
+    self.session = session.acceptingOneReplica
     self.entropy = entropy
     writer = Int64(bitPattern: entropy.next())
   }

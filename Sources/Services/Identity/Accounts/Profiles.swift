@@ -192,13 +192,13 @@ struct Profiles {
         answers: [(200, "The profiles."), (503, "No replica responded.")],
         result: .response(APIList<KnownProfile>.self)
       ) { request in
-        let profiles = try await all(of: request.account.userID)
-        if profiles.isEmpty, RequestContext.hasLackedQuorum {
+        let profiles = try await OutagePolicy.acceptingOneReplica { try await all(of: request.account.userID) }
+        if profiles.value.isEmpty, !profiles.hadQuorum {
           throw Problem(
             503, "unavailable", "Too few replicas", "This account has not reached the last one. Retry shortly.",
             retryAfterSeconds: 1)
         }
-        return WebResponse(APIList(profiles))
+        return WebResponse(APIList(profiles.value))
       },
       Route(
         .post, "/api/v1/profiles", access: .account, operation: "addProfile", summary: "Adds a profile.",

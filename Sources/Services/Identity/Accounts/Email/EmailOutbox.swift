@@ -58,7 +58,7 @@ final class EmailOutbox {
   func rescan() { nextRescan = clock.now }
 
   var job: BackgroundJob {
-    BackgroundJob("send_email", every: .seconds(5)) { [self] round in
+    BackgroundJob("send_email", every: .seconds(5), acceptsOneReplica: true) { [self] round in
       guard try await !isPaused() else { return }
       try await drain(round)
     }

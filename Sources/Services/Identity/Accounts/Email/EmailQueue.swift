@@ -59,7 +59,7 @@ struct EmailQueue {
   @discardableResult
   func add(_ kind: EmailKind, for userID: UUID, id: UUID, tries: Int64) async throws -> QueuedEmail {
     let partition = Self.partition(kind.priority, shard: Int64(userID.low % UInt64(Self.shards)))
-    _ = try await available.execute(
+    _ = try await available.acceptingOneReplica.execute(
       "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
       [.int(partition), .uuid(id), .uuid(userID), .text(kind.rawValue), .int(tries)])
     return QueuedEmail(partition: partition, id: id, userID: userID, kind: kind, tries: tries)
