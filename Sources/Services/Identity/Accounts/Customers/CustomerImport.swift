@@ -69,7 +69,7 @@ struct CustomerImport {
       billing: billing)
     guard sendsEmail || !options.invites else { throw AccountFailure.noMailServer }
     RequestContext.current?.subject = "\(lines.count) customers" + (options.isDryRun ? " (dry run)" : "")
-    let reports = try await queue.world.spawner.mapInBatches(Array(lines.indices)) { index -> CustomerImportReport in
+    let reports = try await queue.world.spawner.map(Array(lines.indices), atOnce: 16) { index in
       let json = (try? JSON(parsing: Array(lines[index]))) ?? .null
       let line = json["line"].flatMap(Int.apiValue) ?? index + 1
       do {

@@ -74,7 +74,7 @@ struct CustomerList {
     let matches = try users.filter { try $0.email.map { search.isEmpty || $0.lowercased().contains(search) } ?? false }
     var last = users.count == rowLimit ? users.last : nil
     if matches.count > limit { last = matches[limit - 1] }
-    let customers = try await spawner.mapInBatches(Array(matches.prefix(limit))) { try await customer($0.id, $0) }
+    let customers = try await spawner.map(Array(matches.prefix(limit)), atOnce: 16) { try await customer($0.id, $0) }
     if !search.isEmpty, !customers.isEmpty { audit(customers.map(\.userID)) }
     return APIPage(customers, nextCursor: cursors.cursor(at: try last?.id.description))
   }
