@@ -12,73 +12,60 @@ import World
 extension Command {
   public static var accountCommands: [Command] {
     [
-      .remote(["account", "show"], "Shows an account's plan, devices and active streams.", positions: ["EMAIL"]) {
-        let account = try ask(.get, "", $0)
-        return CommandResult(account, AccountText.of(CustomerAccount(response: account)))
+      AccountService.account.command("the account") {
+        let account = try $0.send()
+        return CommandResult(account.json, AccountText.of(account.value))
       },
       .remote(
         ["account", "why"], "Lists an account's playback requests and why any were denied.", positions: ["EMAIL"]
       ) { arguments in
-        let userID = CustomerAccount(response: try ask(.get, "", arguments)).userID
+        let userID = try AccountService.account.call(arguments.words[0]).send("the account", arguments).value.userID
         let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
         return CommandResult(decisions, AccountText.decisions(APIList(response: decisions).items))
       },
-      .remote(
-        ["account", "plan"], "Sets an account's plan: basic, standard, premium or none.", positions: ["EMAIL", "PLAN"],
+      AccountService.setPlan.command(
+        "the account",
         notes:
           "Active streams are not affected. If billing is enabled, the subscription sets the plan and this command"
           + " fails: see `marquee help billing`."
-      ) { arguments in
-        var assignment = PlanAssignment.blank
-        assignment.plan = arguments.words[1]
-        _ = try ask(.put, "/plan", arguments, body: .bytes(assignment.json.utf8))
-        return CommandResult(assignment.json, "\(arguments.words[0]) has the plan \(arguments.words[1])")
+      ) {
+        try $0.send()
+        return CommandResult("plan", $0[1], "\($0[0]) has the plan \($0[1])")
       },
-      .remote(
-        ["account", "email"], "Changes an account's email address after 48 hours.", positions: ["EMAIL", "NEW"],
+      AccountService.changeEmail.command(
+        "the account",
         notes: "The old address is told at once, and can cancel the change. So can `marquee account keep-email`."
-      ) { arguments in
-        let pending = try ask(.put, "/email-change?to=\(inPath(arguments.words[1]))", arguments)
-        return CommandResult(pending, AccountText.change(PendingEmail(response: pending)))
+      ) {
+        let pending = try $0.send()
+        return CommandResult(pending.json, AccountText.change(pending.value))
       },
-      .remote(["account", "keep-email"], "Cancels a pending change of an email address.", positions: ["EMAIL"]) {
-        _ = try ask(.delete, "/email-change", $0)
-        return CommandResult(.object(["email": .string($0.words[0])]), "the email address stays \($0.words[0])")
+      AccountService.cancelEmailChange.command("the account") {
+        try $0.send()
+        return CommandResult("email", $0[0], "the email address stays \($0[0])")
       },
-      .remote(
-        ["account", "bounce"], "Records that emails to an account cannot be delivered.", positions: ["EMAIL"],
+      AccountService.recordBounce.command(
+        "the account",
         notes: "Use it for a hard bounce that your mail provider reports. Billing notices and invitations then stop."
       ) {
-        _ = try ask(.put, "/bounce", $0)
-        return CommandResult(.object(["email": .string($0.words[0])]), "recorded a bounce for \($0.words[0])")
+        try $0.send()
+        return CommandResult("email", $0[0], "recorded a bounce for \($0[0])")
       },
-      .remote(["account", "clear-bounce"], "Resumes emails to an account after a bounce.", positions: ["EMAIL"]) {
-        _ = try ask(.delete, "/bounce", $0)
-        return CommandResult(.object(["email": .string($0.words[0])]), "\($0.words[0]) gets all emails again")
+      AccountService.clearBounce.command("the account") {
+        try $0.send()
+        return CommandResult("email", $0[0], "\($0[0]) gets all emails again")
       },
-      .remote(["account", "sign-out"], "Signs out all devices of an account.", positions: ["EMAIL"]) { arguments in
-        _ = try ask(.delete, "/sessions", arguments)
+      AccountService.signOut.command("the account") {
+        try $0.send()
         return CommandResult(
-          .object(["signed_out": .string(arguments.words[0])]),
-          "all devices of \(arguments.words[0]) are signed out: their tokens stop working within 2 seconds")
+          "signed_out", $0[0], "all devices of \($0[0]) are signed out: their tokens stop working within 2 seconds")
       },
-      .remote(["account", "erase"], "Permanently deletes an account and its personal data.", positions: ["EMAIL"]) {
-        arguments in
-        _ = try ask(.delete, "", arguments)
+      AccountService.erase.command("the account") {
+        try $0.send()
         return CommandResult(
-          .object(["erased": .string(arguments.words[0])]),
-          "erased: \(arguments.words[0]); the embedded store purges its data from disk within minutes")
+          "erased", $0[0], "erased: \($0[0]); the embedded store purges its data from disk within minutes")
       },
     ]
   }
-
-  private static func ask(
-    _ method: FetchMethod, _ path: String, _ arguments: Arguments, body: FetchBody = .none
-  ) throws -> JSON {
-    try operate(
-      method, "/accounts/\(inPath(arguments.words[0]))\(path)", arguments, "the account", scope: "support", body: body)
-  }
-
 }
 
 /// An account in text.

@@ -5,51 +5,49 @@ import Base
 import CLI
 import Connect
 import Web
-import World
 
 extension Command {
   public static var customerCommands: [Command] {
     let limit = OptionRule(name: "--limit", value: "N", help: "The most customers to list (default: 50).")
     return [
-      .remote(
-        ["customers", "list"], "Lists customers, or those whose email address contains TEXT.", positions: ["[TEXT]"],
-        options: [limit], listCustomers),
-      .remote(["customers", "export"], "Prints all customers as CSV, which `customers import` can read.") { arguments in
+      AccountService.customers.command(
+        "the customers", summary: "Lists customers, or those whose email address contains TEXT.", options: [limit],
+        listCustomers),
+      AccountService.exportCustomers.command(
+        "the customers", summary: "Prints all customers as CSV, which `customers import` can read."
+      ) {
+        var given = $0
         var all = CustomerExportPage.blank
         repeat {
-          let page = CustomerExportPage(response: try customerPage("/export", [], after: all.nextCursor, arguments))
-          if arguments.has(OptionRule.json.name) { all.csv += page.csv } else { Console.out(page.csv) }
+          given.call.query["cursor"] = all.nextCursor
+          let page = try given.send().value
+          if given.arguments.has(OptionRule.json.name) { all.csv += page.csv } else { Console.out(page.csv) }
           all.count += page.count
           all.nextCursor = page.nextCursor
         } while all.nextCursor != nil
         return CommandResult(all.json, "")
       },
-      .remote(
-        ["customers", "import"], "Imports customers and their subscriptions from a CSV, xlsx or JSON file.",
+      AccountService.importCustomers.command(
+        "the customers", summary: "Imports customers and their subscriptions from a CSV, xlsx or JSON file.",
         positions: ["FILE"], options: CustomerImportCommand.options,
         notes:
           "The columns are email, name, country, language, plan, paid_until, stripe_customer, status, amount, currency"
           + " and interval. Only email is required. A live Stripe subscription overrides the file."
           + " Nobody is charged until the paid-until day has passed, and it is safe to import a file twice."
-      ) { try CustomerImportCommand($0).run() },
+      ) { try CustomerImportCommand($0.call, $0.arguments).run() },
     ]
   }
 
-  private static func customerPage(
-    _ path: String, _ query: [String], after cursor: String?, _ arguments: Arguments
-  ) throws -> JSON {
-    let query = (query + (cursor.map { ["cursor=\($0)"] } ?? [])).joined(separator: "&")
-    return try operate(.get, "/customers\(path)?\(query)", arguments, "the customers", scope: "support")
-  }
-
-  private static func listCustomers(_ arguments: Arguments) throws -> CommandResult {
-    guard let limit = Int(arguments.text("--limit") ?? "50"), limit > 0 else {
+  private static func listCustomers(_ given: OperationArguments<NoContent, APIPage<Customer>>) throws -> CommandResult {
+    var given = given
+    guard let limit = Int(given.arguments.text("--limit") ?? "50"), limit > 0 else {
       throw UsageFailure(message: "--limit must be a positive integer")
     }
     var all = APIPage<Customer>.blank
     repeat {
-      let query = ["limit=\(min(500, limit - all.items.count))"] + arguments.words.map { "search=\(inPath($0))" }
-      let page = APIPage<Customer>(response: try customerPage("", query, after: all.nextCursor, arguments))
+      given.call.query["limit"] = "\(min(AccountService.maxCustomersPerPage, limit - all.items.count))"
+      given.call.query["cursor"] = all.nextCursor
+      let page = try given.send().value
       all = APIPage(all.items + page.items, nextCursor: page.nextCursor)
     } while all.nextCursor != nil && all.items.count < limit
     if all.items.isEmpty { return CommandResult(all.json, "no customers were found") }

@@ -15,43 +15,32 @@ import World
 final class CustomerImportCommand {
   static let options =
     [
-      OptionRule(name: "--dry-run", help: "Checks FILE against the cluster, and changes nothing."),
-      OptionRule(name: "--invite", help: "Emails a link to set a password to each account that has not had one."),
       OptionRule(name: "--country", value: "CODE", help: "The country of rows that have none, such as GB."),
       OptionRule(name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Mail=email."),
       OptionRule(name: "--values", value: "FIELD:A=B", help: "Maps a field's values, as in plan:price_1Q=monthly."),
-      OptionRule(
-        name: "--stop-stripe", help: "Takes over live Stripe subscriptions, which then end with their period."),
-      OptionRule(
-        name: "--trust-file",
-        help: "Lets FILE undo a cancellation at Stripe or in an earlier import, and bring a renewal forward."),
       OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first with customers)."),
       .encoding, .dateOrder,
     ]
 
   private let path: String
   private let isDryRun: Bool
-  private let invites: Bool
-  private let billingQuery: String
+  private let call: OperationCall<NoContent, CustomerImportReport>
   private let client: APIClient
   private let problems = Findings()
   private let warnings = Findings()
   private var reader = CustomerReader()
 
-  init(_ arguments: Arguments) throws {
+  init(_ call: OperationCall<NoContent, CustomerImportReport>, _ arguments: Arguments) throws {
+    self.call = call
     path = arguments.words[0]
     isDryRun = arguments.has("--dry-run")
-    invites = arguments.has("--invite")
     reader.columns = arguments.text("--columns") ?? ""
     reader.values = arguments.text("--values") ?? ""
-    billingQuery =
-      (arguments.has("--stop-stripe") ? "&stop_stripe=true" : "")
-      + (arguments.has("--trust-file") ? "&trust_file=true" : "")
     reader.sheet = arguments.text("--sheet")
     reader.encoding = arguments.text("--encoding")
     reader.country = arguments.text("--country")
     reader.dateOrder = try arguments.dateOrder()
-    client = try APIClient(arguments, scope: "operations", listener: .admin)
+    client = try APIClient(arguments, for: call.operation)
   }
 
   func run() throws -> CommandResult {
@@ -69,7 +58,9 @@ final class CustomerImportCommand {
   }
 
   private func send(_ customers: [ImportedCustomer]) throws -> CustomerImportReport {
-    let url = client.url("/customers/import?dry_run=\(isDryRun)&invite=\(invites)" + billingQuery)
+    var call = call
+    call.headers = [FetchHeader("Content-Type", "application/x-ndjson")]
+    call.timeout = .seconds(120)
     let status = StatusLine()
     defer { status.finish() }
     var total = CustomerImportReport.blank
@@ -77,13 +68,10 @@ final class CustomerImportCommand {
     let size = asksStripe ? ImportedCustomer.maxStripeBatch : ImportedCustomer.maxBatch
     for start in stride(from: 0, to: customers.count, by: size) {
       if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / customers.count) }
-      let body: [UInt8] = customers[start...].prefix(size).flatMap { $0.json.utf8 + [0x0A] }
+      call.body = .bytes(customers[start...].prefix(size).flatMap { $0.json.utf8 + [0x0A] })
       do {
-        let answer = try RealLoop.run { [client] world in
-          var request = FetchRequest(
-            .post, url, headers: client.headers(world, type: "application/x-ndjson"), body: .bytes(body))
-          request.allow(.seconds(120))
-          return try await client.sendRetrying(request, "the customers", world: world)
+        let answer = try RealLoop.run { [client, call] world in
+          try await client.sendRetrying(call.request(from: client, world: world), "the customers", world: world)
         }
         total.add(CustomerImportReport(response: answer))
       } catch let error where start > 0 && !isDryRun {

@@ -34,24 +34,47 @@ public struct CustomerAccount: APIObject {
 
 public struct PlanAssignment: APIObject {
   public static var blank: Self { Self() }
-  public var plan = ""
+  var plan = ""
 
   public mutating func list(_ field: inout APIFields) {
     let names = Plan.names + ["none"]
-    field("plan", &plan, kind: .oneOf(names)) { try $0.oneOf(names) }
+    field("plan", &plan, kind: .oneOf(names), option: .position("PLAN")) { try $0.oneOf(names) }
   }
 }
 
-private struct CustomerID: APIObject {
-  static var blank: Self { Self() }
-  var userID = UUID.blank
+public struct CustomerID: APIObject {
+  public static var blank: Self { Self() }
+  public var userID = UUID.blank
 
-  mutating func list(_ field: inout APIFields) { field("user_id", &userID) }
+  public mutating func list(_ field: inout APIFields) { field("user_id", &userID) }
+}
+
+extension AccountService {
+  static let noAccount = (404, "No account has this email address.")
+
+  public static let account = Operation<NoContent, CustomerAccount>(
+    .get, "/accounts/{email}", access: .support, listener: .admin, name: "account",
+    summary: "Shows an account's plan, devices and active streams.", command: ["account", "show"],
+    answers: [(200, "The account, with its downloads."), noAccount])
+  public static let accountID = Operation<NoContent, CustomerID>(
+    .get, "/accounts/{email}/id", access: .support, listener: .admin, name: "accountID",
+    summary: "Returns the ID of the account with an email address. Without a quorum, it asks one replica.",
+    answers: [(200, "The ID."), noAccount, (503, "No replica is up.")])
+  public static let setPlan = Operation<PlanAssignment, NoContent>(
+    .put, "/accounts/{email}/plan", access: .support, listener: .admin, name: "setPlan",
+    summary: "Sets an account's plan: basic, standard, premium or none.", command: ["account", "plan"],
+    answers: [(204, "The plan was changed."), (400, "No such plan."), (409, "Plans are sold."), noAccount])
+  public static let signOut = Operation<NoContent, NoContent>(
+    .delete, "/accounts/{email}/sessions", access: .support, listener: .admin, name: "signOutCustomer",
+    summary: "Signs out all devices of an account.", command: ["account", "sign-out"],
+    answers: [(204, "All devices are signed out."), noAccount])
+  public static let erase = Operation<NoContent, NoContent>(
+    .delete, "/accounts/{email}", access: .support, listener: .admin, name: "eraseCustomer",
+    summary: "Permanently deletes an account and its personal data.", command: ["account", "erase"],
+    answers: [(204, "The account was deleted."), noAccount])
 }
 
 struct SupportRoutes {
-  private static let absent = (404, "No account has this email address.")
-
   let strong: StrongSession
   let addresses: EmailDirectory
   let sessions: Sessions
@@ -62,47 +85,19 @@ struct SupportRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/accounts/{email}", access: .support, listener: .admin, operation: "account",
-        summary: "Looks up an account by email address: its plan, devices, streams and downloads.",
-        answers: [(200, "The account."), Self.absent, noQuorum], result: .response(CustomerAccount.self)
-      ) { WebResponse(try await customer(addresses.customerID($0))) },
-      Route(
-        .get, "/accounts/{email}/id", access: .support, listener: .admin, operation: "accountID",
-        summary: "Returns the ID of the account with an email address. Without a quorum, it asks one replica.",
-        answers: [(200, "The ID."), Self.absent, (503, "No replica is up.")], result: .response(CustomerID.self)
-      ) { WebResponse(CustomerID(userID: try await addresses.lastKnownCustomerID($0))) },
-      Route(
-        .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
-        summary: "Changes an account's plan. Available only when plans are free.",
-        body: .request(PlanAssignment.self),
-        answers: [
-          (204, "The plan was changed."), (400, "No such plan."), (409, "Plans are sold."), Self.absent,
-          noQuorum,
-        ]
-      ) { request in
-        let plan = try PlanAssignment(request: request.json).plan
+      AccountService.account.route { request, _ in try await customer(addresses.customerID(request)) },
+      AccountService.accountID.route { request, _ in
+        CustomerID(userID: try await addresses.lastKnownCustomerID(request))
+      },
+      AccountService.setPlan.perform { request, assignment in
         let userID = try await addresses.customerID(request)
         if let seller { throw seller.planIsBought }
-        let update = UserTable.set(plan: Plan(rawValue: plan), of: userID, ifExists: true)
+        let update = UserTable.set(plan: Plan(rawValue: assignment.plan), of: userID, ifExists: true)
         guard try await strong.settle(update) else { throw AccountFailure.noAccount }
-        return WebResponse(204)
       },
-      Route(
-        .delete, "/accounts/{email}/sessions", access: .support, listener: .admin, operation: "signOutCustomer",
-        summary: "Signs all devices of an account out.",
-        answers: [(204, "All devices are signed out."), Self.absent, noQuorum]
-      ) { request in
-        try await sessions.signOut(nil, of: addresses.customerID(request))
-        return WebResponse(204)
+      AccountService.signOut.perform { request, _ in try await sessions.signOut(nil, of: addresses.customerID(request))
       },
-      Route(
-        .delete, "/accounts/{email}", access: .support, listener: .admin, operation: "eraseCustomer",
-        summary: "Permanently deletes an account and all its personal data.",
-        answers: [(204, "The account was deleted."), Self.absent, noQuorum]
-      ) { request in
-        try await personalData.eraseAndConfirm(addresses.customerID(request))
-        return WebResponse(204)
+      AccountService.erase.perform { request, _ in try await personalData.eraseAndConfirm(addresses.customerID(request))
       },
     ]
   }

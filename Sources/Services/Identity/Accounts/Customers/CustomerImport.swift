@@ -10,6 +10,28 @@ import Viewers
 import Web
 import World
 
+extension AccountService {
+  public static let importCustomers = Operation<NoContent, CustomerImportReport>(
+    .post, "/customers/import", access: .operations, listener: .admin, name: "importCustomers",
+    summary: "Imports up to 200 customers from JSON Lines, as POST /customers/conversions lists them. Safe to repeat.",
+    command: ["customers", "import"],
+    query: [
+      RouteField("dry_run", .boolean, isRequired: false, "Checks the file against the cluster, and changes nothing."),
+      RouteField(
+        "invite", .boolean, isRequired: false, "Emails a link to set a password to each account that has not had one."),
+      RouteField(
+        "stop_stripe", .boolean, isRequired: false,
+        "Takes over live Stripe subscriptions, which then end with their period."),
+      RouteField(
+        "trust_file", .boolean, isRequired: false,
+        "Lets the file undo a cancellation at Stripe or in an earlier import, and bring a renewal forward."),
+    ],
+    answers: [
+      (200, "What was done, or would be."), (400, "The query is malformed, or there are too many lines."),
+      (404, "Email is not configured."), (413, "The body is over 512 KiB."),
+    ], maxBodyBytes: UInt64(CustomerImport.maxBodyBytes), body: .binary)
+}
+
 /// Loop-bound.
 struct CustomerImport {
   private struct Options {
@@ -19,7 +41,7 @@ struct CustomerImport {
     var billing: ImportedSubscription.Options
   }
 
-  private static let maxBodyBytes = 512 << 10
+  fileprivate static let maxBodyBytes = 512 << 10
   private static let erased = Problem.badRequest("This customer's account was erased. They can sign up again.")
 
   let store: AccountStore
@@ -32,28 +54,7 @@ struct CustomerImport {
 
   private var available: AvailableSession { queue.available }
 
-  var route: Route {
-    Route(
-      .post, "/customers/import", access: .operations, listener: .admin, maxBodyBytes: UInt64(Self.maxBodyBytes),
-      operation: "importCustomers",
-      summary:
-        "Imports up to 200 customers from JSON Lines, as POST /customers/conversions lists them. Safe to repeat.",
-      body: .binary,
-      query: [
-        RouteField("dry_run", .boolean, isRequired: false, "If true, nothing is changed."),
-        RouteField("invite", .boolean, isRequired: false, "If true, each imported account is invited once by email."),
-        RouteField("stop_stripe", .boolean, isRequired: false, "If true, live Stripe subscriptions are taken over."),
-        RouteField(
-          "trust_file", .boolean, isRequired: false,
-          "If true, a row may undo a cancellation at Stripe or in an earlier import, or bring a renewal forward."),
-      ],
-      answers: [
-        (200, "What was done, or would be."), (400, "The query is malformed, or there are too many lines."),
-        (404, "Email is not configured."), (413, "The body is over 512 KiB."),
-        noQuorum,
-      ], result: .response(CustomerImportReport.self)
-    ) { WebResponse(try await run($0)) }
-  }
+  var route: Route { AccountService.importCustomers.route { request, _ in try await run(request) } }
 
   private func run(_ request: WebRequest) async throws -> CustomerImportReport {
     let lines = try await request.body.collect(maxBytes: Self.maxBodyBytes).split(separator: 0x0A)

@@ -8,9 +8,30 @@ import Viewers
 import Web
 import World
 
+extension AccountService {
+  public static let maxCustomersPerPage = 500
+  private static let search = "An email address, a part of one, or an account's ID."
+  private static let page = (200, "A page, in no particular order. It may be empty although more follow.")
+  private static let cursor = RouteField("cursor", .string, isRequired: false, Cursors.field.note, option: .omitted)
+
+  public static let customers = Operation<NoContent, APIPage<Customer>>(
+    .get, "/customers", access: .support, listener: .admin, name: "customers",
+    summary: "Lists or searches the customers.", command: ["customers", "list"],
+    query: [
+      RouteField("search", .string, isRequired: false, search, option: .position("TEXT")),
+      RouteField(
+        "limit", .integer, isRequired: false, "From 1 to \(maxCustomersPerPage). Default: 50.", option: .omitted),
+      cursor,
+    ], answers: [page])
+  public static let exportCustomers = Operation<NoContent, CustomerExportPage>(
+    .get, "/customers/export", access: .support, listener: .admin, name: "exportCustomers",
+    summary: "Exports the customers as CSV, page by page.", command: ["customers", "export"],
+    query: [RouteField("search", .string, isRequired: false, search, option: .omitted), cursor], answers: [page])
+}
+
 /// Loop-bound.
 struct CustomerList {
-  private static let maxPage = 500
+  private static let maxPage = AccountService.maxCustomersPerPage
   private static let maxAudited = 5
   /// What one request of a search reads.
   private static let scannedRows = 2000
@@ -26,25 +47,15 @@ struct CustomerList {
   let spawner: Spawner
 
   var routes: [Route] {
-    let search = RouteField(
-      "search", .string, isRequired: false, "An email address, a part of one, or an account's ID.")
-    let limit = RouteField("limit", .integer, isRequired: false, "From 1 to \(Self.maxPage). Default: 50.")
-    let answers = [(200, "A page. It may be empty although more follow."), (400, "The query is malformed."), noQuorum]
-    return [
-      Route(
-        .get, "/customers", access: .support, listener: .admin, operation: "customers",
-        summary: "Lists or searches the customers, in no particular order.", query: [search, limit, Cursors.field],
-        answers: answers, result: .response(APIPage<Customer>.self)
-      ) { WebResponse(try await page($0.query, limit: $0.query.optional("limit")?.int(in: 1...Self.maxPage) ?? 50)) },
-      Route(
-        .get, "/customers/export", access: .support, listener: .admin, operation: "exportCustomers",
-        summary: "Exports the customers as CSV, page by page.", query: [search, Cursors.field], answers: answers,
-        result: .response(CustomerExportPage.self)
-      ) { request in
+    [
+      AccountService.customers.route { request, _ in
+        try await page(request.query, limit: request.query.optional("limit")?.int(in: 1...Self.maxPage) ?? 50)
+      },
+      AccountService.exportCustomers.route { request, _ in
         let page = try await page(request.query, limit: Self.maxPage)
         let header = request.query.optional("cursor") == nil ? [CSVWriter.header(Self.columns)] : []
         let csv = (header + page.items.map(Self.row)).map { $0 + "\n" }.joined()
-        return WebResponse(CustomerExportPage(csv: csv, count: page.items.count, nextCursor: page.nextCursor))
+        return CustomerExportPage(csv: csv, count: page.items.count, nextCursor: page.nextCursor)
       },
     ]
   }

@@ -5,35 +5,31 @@ import Sessions
 import Viewers
 import Web
 
-struct BounceRoutes {
-  private static let path = "/accounts/{email}/bounce"
-  private static let absent = (404, "No account has this email address.")
+extension AccountService {
+  public static let recordBounce = Operation<NoContent, NoContent>(
+    .put, "/accounts/{email}/bounce", access: .support, listener: .admin, name: "recordBounce",
+    summary: "Records that emails to an account cannot be delivered.", command: ["account", "bounce"],
+    answers: [(204, "The account now gets only the emails that someone asks for."), noAccount])
+  public static let clearBounce = Operation<NoContent, NoContent>(
+    .delete, "/accounts/{email}/bounce", access: .support, listener: .admin, name: "clearBounce",
+    summary: "Resumes emails to an account after a bounce.", command: ["account", "clear-bounce"],
+    answers: [(204, "The account has no bounce."), noAccount])
+}
 
+struct BounceRoutes {
   let addresses: EmailDirectory
   let bounces: EmailBounces
 
   var routes: [Route] {
     [
-      Route(
-        .put, Self.path, access: .support, listener: .admin, operation: "recordBounce",
-        summary: "Records a hard bounce. The account then gets only the emails that someone asks for.",
-        answers: [(204, "The bounce is recorded."), Self.absent, noQuorum]
-      ) { request in
+      AccountService.recordBounce.perform { request, _ in
         let userID = try await addresses.customerID(request)
         guard let address = try await addresses.strong.read(UserTable.user(userID))?.email else {
           throw AccountFailure.noAccount
         }
         try await bounces.record("reported by staff", at: address, of: userID)
-        return WebResponse(204)
       },
-      Route(
-        .delete, Self.path, access: .support, listener: .admin, operation: "clearBounce",
-        summary: "Clears an account's bounce, so that it gets all emails again.",
-        answers: [(204, "The account has no bounce."), Self.absent, noQuorum]
-      ) { request in
-        try await bounces.clear(addresses.customerID(request))
-        return WebResponse(204)
-      },
+      AccountService.clearBounce.perform { request, _ in try await bounces.clear(addresses.customerID(request)) },
     ]
   }
 }

@@ -32,13 +32,30 @@ private struct EmailChangeRequest: APIObject {
   }
 }
 
+extension AccountService {
+  public static let changeEmail = Operation<NoContent, PendingEmail>(
+    .put, "/accounts/{email}/email-change", access: .support, listener: .admin, name: "changeCustomerEmail",
+    summary: "Changes an account's email address after 48 hours.", command: ["account", "email"],
+    query: [
+      RouteField(
+        "to", .string, "The new email address. Unlike a body, it stays out of the audit log.", option: .position("NEW"))
+    ],
+    answers: [
+      (202, "The change is pending. The old address is told, and can cancel it."),
+      (404, "No such account, or email is not configured."), EmailChangeRoutes.conflict,
+    ])
+  public static let cancelEmailChange = Operation<NoContent, NoContent>(
+    .delete, "/accounts/{email}/email-change", access: .support, listener: .admin, name: "cancelCustomerEmailChange",
+    summary: "Cancels a pending change of an email address.", command: ["account", "keep-email"],
+    answers: [(204, "No change is pending."), noAccount, EmailChangeRoutes.tooLate])
+}
+
 struct EmailChangeRoutes {
   private static let path = "/api/v1/account/email-change"
-  private static let supportPath = "/accounts/{email}/email-change"
   private static let malformed = (400, "The request is malformed.")
   private static let badCode = (403, "The code is invalid or has expired.")
-  private static let conflict = (409, "The new email address has an account.")
-  private static let tooLate = (409, "The change is being applied.")
+  fileprivate static let conflict = (409, "The new email address has an account.")
+  fileprivate static let tooLate = (409, "The change is being applied.")
   private static let taken = Problem(
     409, "email-taken", "An account already has this email address", "Choose another one.", pointer: "/email")
 
@@ -66,13 +83,16 @@ struct EmailChangeRoutes {
         guard try await passwords.isRight(form.password, of: userID, from: request.place) else {
           throw AccountFailure.wrongPassword
         }
-        return try await begin(userID, to: form.email, passwordMark: mark)
+        return WebResponse(try await begin(userID, to: form.email, passwordMark: mark), status: 202)
       },
       Route(
         .delete, Self.path, access: .account, operation: "cancelEmailChange",
         summary: "Cancels a pending change of the account's email address.",
         answers: [(204, "No change is pending."), Self.tooLate, noQuorum]
-      ) { try await cancel($0.account.userID) },
+      ) { request in
+        try await cancel(request.account.userID)
+        return WebResponse(204)
+      },
       Route(
         .put, Self.path + "/confirmation", access: .open, operation: "confirmEmailChange",
         summary: "Applies a change of email address, with the code that was sent to the new one.",
@@ -101,24 +121,15 @@ struct EmailChangeRoutes {
 
   var supportRoutes: [Route] {
     [
-      Route(
-        .put, Self.supportPath, access: .support, listener: .admin, operation: "changeCustomerEmail",
-        summary: "Changes an account's email address 48 hours after telling the old one, which can cancel that.",
-        query: [RouteField("to", .string, "The new email address. Unlike a body, it stays out of the audit log.")],
-        answers: [
-          (202, "The change is pending."), Self.malformed, (404, "No such account, or email is not configured."),
-          Self.conflict, noQuorum,
-        ], result: .response(PendingEmail.self)
-      ) { try await begin(addresses.customerID($0), to: EmailAddress(request: $0.query["to"]), passwordMark: nil) },
-      Route(
-        .delete, Self.supportPath, access: .support, listener: .admin, operation: "cancelCustomerEmailChange",
-        summary: "Cancels a pending change of an account's email address.",
-        answers: [(204, "No change is pending."), (404, "No such account."), Self.tooLate, noQuorum]
-      ) { try await cancel(addresses.customerID($0)) },
+      AccountService.changeEmail.route { request, _ in
+        try await begin(
+          addresses.customerID(request), to: EmailAddress(request: request.query["to"]), passwordMark: nil)
+      },
+      AccountService.cancelEmailChange.perform { request, _ in try await cancel(addresses.customerID(request)) },
     ]
   }
 
-  private func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> WebResponse {
+  private func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> PendingEmail {
     guard let outbox else { throw AccountFailure.noMailServer }
     // A restore drops the timer that would have completed it.
     if let last = try await changes.table.read(userID), last.state == .applying { _ = try await changes.apply(last) }
@@ -127,7 +138,7 @@ struct EmailChangeRoutes {
     if passwordMark != nil { try await admitConfirmation(to: new, digest: digest, of: userID) }
     let change = try await changes.begin(userID, to: new, passwordMark: passwordMark)
     try await outbox.send(change.isBySupport ? .announceChange : .confirmChange, to: userID)
-    return WebResponse(change.shown, status: 202)
+    return change.shown
   }
 
   /// The last email's link works only while its change is pending.
@@ -140,11 +151,10 @@ struct EmailChangeRoutes {
       429, "email-pause", "This address was sent a confirmation recently", "Use that email, or try again later.")
   }
 
-  private func cancel(_ userID: UUID) async throws -> WebResponse {
+  private func cancel(_ userID: UUID) async throws {
     if let change = try await changes.table.read(userID), change.state != .done, try await !changes.cancel(change) {
       throw Problem(409, "email-changing", "The change is already being applied")
     }
-    return WebResponse(204)
   }
 
   private func change(_ request: WebRequest, _ kind: EmailKind) async throws -> EmailChange {
