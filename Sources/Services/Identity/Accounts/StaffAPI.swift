@@ -15,9 +15,10 @@ public struct StaffCredentials: APIObject {
   }
 
   public mutating func list(_ field: inout APIFields) {
-    field("name", &name) { try $0.identifier(maxBytes: StaffAuthenticator.maxNameBytes) }
-    field("password", &password, format: "password") { try $0.password() }
-    field("code", &code, "From the member's authenticator app, or a recovery code.", presence: .defaulted)
+    field("name", &name, option: .omitted) { try $0.identifier(maxBytes: StaffAuthenticator.maxNameBytes) }
+    field("password", &password, format: "password", option: .omitted) { try $0.password() }
+    field(
+      "code", &code, "From the member's authenticator app, or a recovery code.", presence: .defaulted, option: .omitted)
   }
 }
 
@@ -34,16 +35,16 @@ public struct StaffToken: APIObject {
 
 public struct StaffChange: APIObject {
   public static var blank: Self { Self() }
-  public var roles: [String] = []
-  public var password = ""
+  var roles: [String] = []
+  var password = ""
 
   public mutating func list(_ field: inout APIFields) {
-    field("roles", &roles, kind: .array(of: .oneOf(StaffRole.names))) { value in
+    field("roles", &roles, kind: .array(of: .oneOf(StaffRole.names)), option: .position("ROLES")) { value in
       let roles = try value.items().map { try $0.oneOf(StaffRole.names) }
       guard !roles.isEmpty else { throw value.refused("At least one role is needed.") }
       return roles
     }
-    field("password", &password, format: "password") { try $0.newPassword(of: nil) }
+    field("password", &password, format: "password", option: .omitted) { try $0.newPassword(of: nil) }
   }
 }
 

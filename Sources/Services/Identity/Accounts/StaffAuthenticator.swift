@@ -8,10 +8,31 @@ import Sessions
 import Web
 import World
 
+extension StaffService {
+  private static let refusals = [(403, "Authentication failed."), (429, "Too many wrong passwords or codes.")]
+
+  /// Both listeners have this operation and the next.
+  public static func enrol(on listener: RouteListener) -> Operation<StaffCredentials, TOTPSecret> {
+    Operation(
+      .post, "/api/v1/staff/totp", access: .open, listener: listener,
+      name: listener == .admin ? "enrolStaffTOTP" : "enrolEditorTOTP",
+      summary: "Makes a TOTP secret for a member of staff. A member who has one already must give a code.",
+      command: ["staff", "enrol"], answers: [(200, "The secret. It is not used until it is confirmed.")] + refusals)
+  }
+
+  public static func confirm(on listener: RouteListener) -> Operation<StaffCredentials, RecoveryCodes> {
+    Operation(
+      .post, "/api/v1/staff/totp/confirmation", access: .open, listener: listener,
+      name: listener == .admin ? "confirmStaffTOTP" : "confirmEditorTOTP",
+      summary: "Confirms the new secret with one of its codes, and ends the member's sessions.",
+      command: ["staff", "confirm"],
+      answers: [(200, "Each sign-in now needs a code."), (409, "There is no new secret.")] + refusals)
+  }
+}
+
 /// Loop-bound.
 struct StaffAuthenticator {
   static let maxNameBytes = 64
-  private static let path = "/api/v1/staff/totp"
 
   let passwords: Passwords
   let directory: StaffDirectory
@@ -110,26 +131,9 @@ struct StaffAuthenticator {
   }
 
   func routes(on listener: RouteListener) -> [Route] {
-    let user = listener == .admin ? "Staff" : "Editor"
-    let refusals = [
-      (400, "The request is malformed."), (403, "Authentication failed."), (429, "Too many wrong passwords or codes."),
-      noQuorum,
-    ]
-    return [
-      Route(
-        .post, Self.path, access: .open, listener: listener, operation: "enrol\(user)TOTP",
-        summary: "Makes a TOTP secret for a member of staff. A member who has one already must give a code.",
-        body: .request(StaffCredentials.self),
-        answers: [(200, "The secret. It is not used until it is confirmed.")] + refusals,
-        result: .response(TOTPSecret.self)
-      ) { WebResponse(try await enrol($0)) },
-      Route(
-        .post, Self.path + "/confirmation", access: .open, listener: listener, operation: "confirm\(user)TOTP",
-        summary: "Confirms the new secret with one of its codes, and ends the member's sessions.",
-        body: .request(StaffCredentials.self),
-        answers: [(200, "Each sign-in now needs a code."), (409, "There is no new secret.")] + refusals,
-        result: .response(RecoveryCodes.self)
-      ) { WebResponse(try await confirm($0)) },
+    [
+      StaffService.enrol(on: listener).rawRoute { WebResponse(try await enrol($0)) },
+      StaffService.confirm(on: listener).rawRoute { WebResponse(try await confirm($0)) },
     ]
   }
 }

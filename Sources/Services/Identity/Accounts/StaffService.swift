@@ -53,11 +53,10 @@ public final class StaffService {
       passwords: passwords, directory: directory, entropy: world.entropy, clock: clock, logger: logger)
   }
 
-  private func signIn(_ request: WebRequest) async throws -> WebResponse {
+  private func signIn(_ request: WebRequest) async throws -> StaffToken {
     guard let tokens = bearerTokens else { throw AccountFailure.noSecret }
     let claims = try await authenticate(request, audience: BearerTokens.apiAudience, seconds: Self.tokenSeconds)
-    let token = StaffToken(accessToken: tokens.mint(claims), lifetimeSeconds: Int(Self.tokenSeconds))
-    return WebResponse(token, status: 201)
+    return StaffToken(accessToken: tokens.mint(claims), lifetimeSeconds: Int(Self.tokenSeconds))
   }
 
   /// Checks the request's name, password and code.
@@ -81,16 +80,14 @@ public final class StaffService {
     return name
   }
 
-  private func put(_ request: WebRequest) async throws -> WebResponse {
+  private func put(_ change: StaffChange, _ request: WebRequest) async throws {
     let name = try Self.name(in: request)
-    let change = try StaffChange(request: request.json)
     let password = try await passwords.hashed(change.password, from: request.place)
     guard try await directory.members().count(where: { $0.name != name }) < StaffDirectory.maxMembers else {
       throw Problem(
         409, "staff", "Too many staff members", "The limit is \(StaffDirectory.maxMembers). Remove one first.")
     }
     try await directory.put(name, password: password, roles: Set(change.roles), version: request.ids.id())
-    return WebResponse(204)
   }
 
   private func member(in request: WebRequest) async throws -> StaffMember {
@@ -99,57 +96,49 @@ public final class StaffService {
     }
     return member
   }
-
-  private func resetTOTP(_ request: WebRequest) async throws -> WebResponse {
-    try await directory.setTOTP(TOTPState(), of: member(in: request), version: request.ids.id())
-    return WebResponse(204)
-  }
-
-  private func remove(_ request: WebRequest) async throws -> WebResponse {
-    try await directory.remove(member(in: request).name)
-    return WebResponse(204)
-  }
 }
 
 extension StaffService: Service {
+  // Content teams reach the API's listener alone, and it is the one that speaks TLS.
+  public static let signIn = Operation<StaffCredentials, StaffToken>(
+    .post, signInPath, access: .open, name: "signInStaff", summary: "Signs a member of staff in.",
+    command: ["staff", "sign-in"],
+    answers: [
+      (201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords."),
+      (403, "Authentication failed."),
+    ])
+  public static let list = Operation<NoContent, APIList<ListedStaffMember>>(
+    .get, "/staff", access: .operations, listener: .admin, name: "staff",
+    summary: "Lists the staff members and their roles.", command: ["staff", "list"],
+    answers: [(200, "The members, sorted by name.")])
+  public static let put = Operation<StaffChange, NoContent>(
+    .put, "/staff/{name}", access: .operations, listener: .admin, name: "putStaff",
+    summary: "Adds a member of staff, or gives one a new password and roles.", command: ["staff", "add"],
+    answers: [(204, "The member can sign in."), (409, "There are too many staff members.")])
+  public static let remove = Operation<NoContent, NoContent>(
+    .delete, "/staff/{name}", access: .operations, listener: .admin, name: "removeStaff",
+    summary: "Removes a staff member.", command: ["staff", "remove"],
+    answers: [(204, "The member's tokens have ended, and they cannot sign in."), (404, "No such member.")])
+  public static let resetTOTP = Operation<NoContent, NoContent>(
+    .delete, "/staff/{name}/totp", access: .operations, listener: .admin, name: "resetStaffTOTP",
+    summary: "Forgets a member's authenticator app.", command: ["staff", "reset-totp"],
+    answers: [
+      (204, "The member's tokens and recovery codes have ended. They can enrol again."), (404, "No such member."),
+    ])
+
   public var routes: [Route] {
-    let refusals = [(400, "The request is malformed."), (403, "Authentication failed."), noQuorum]
-    return [
-      // Content teams reach this listener alone, and it is the one that speaks TLS.
-      Route(
-        .post, Self.signInPath, access: .open, operation: "signInStaff",
-        summary: "Signs a member of staff in.", body: .request(StaffCredentials.self),
-        answers: [(201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords.")]
-          + refusals,
-        result: .response(StaffToken.self)
-      ) { try await self.signIn($0) },
-      Route(
-        .get, "/staff", access: .operations, listener: .admin, operation: "staff",
-        summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), noQuorum],
-        result: .response(APIList<ListedStaffMember>.self)
-      ) { _ in
-        let members = try await self.directory.members().map {
-          ListedStaffMember(name: $0.name, roles: $0.roles, hasTOTP: $0.totp.isEnrolled)
-        }
-        return WebResponse(APIList(members))
+    [
+      Self.signIn.route { request, _ in try await self.signIn(request) },
+      Self.list.route { _, _ in
+        let members = try await self.directory.members()
+        return APIList(members.map { ListedStaffMember(name: $0.name, roles: $0.roles, hasTOTP: $0.totp.isEnrolled) })
       },
-      Route(
-        .put, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin,
-        operation: "putStaff",
-        summary: "Adds a member of staff, or gives one a new password and roles.", body: .request(StaffChange.self),
-        answers: [(204, "The member can sign in."), (409, "There are too many staff members.")] + refusals
-      ) { try await self.put($0) },
-      Route(
-        .delete, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin,
-        operation: "removeStaff",
-        summary: "Removes a member of staff, and ends their tokens.",
-        answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
-      ) { try await self.remove($0) },
-      Route(
-        .delete, "/staff/{name}/totp", access: .operations, listener: .admin, operation: "resetStaffTOTP",
-        summary: "Forgets a member's authenticator app and recovery codes, and ends their tokens.",
-        answers: [(204, "The member can enrol again."), (404, "No such member.")] + refusals
-      ) { try await self.resetTOTP($0) },
+      Self.put.perform { try await self.put($1, $0) }.answering(whenSignedOut: Self.changed),
+      Self.remove.perform { request, _ in try await self.directory.remove(self.member(in: request).name) }
+        .answering(whenSignedOut: Self.changed),
+      Self.resetTOTP.perform { request, _ in
+        try await self.directory.setTOTP(TOTPState(), of: self.member(in: request), version: request.ids.id())
+      },
     ] + [RouteListener.admin, .api].flatMap { browserRoutes(on: $0) + authenticator.routes(on: $0) }
   }
 }
@@ -166,5 +155,13 @@ extension StaffService {
       else { return }
       try await end(session: id)
     }
+  }
+}
+
+extension Route {
+  fileprivate func answering(whenSignedOut problem: Problem) -> Route {
+    Route(
+      method, pattern, access: access, whenSignedOut: problem, listener: listener, operation: operation,
+      summary: summary, body: body, answers: answers, handler: handler)
   }
 }
