@@ -36,9 +36,8 @@ public final class CustomerFileService: Service {
           RouteField("country", .string, isRequired: false, "The country of rows that have none, such as GB."),
         ],
         answers: [
-          (200, "The customers, and the rows that were left out."), (400, "The query is malformed."),
-          (413, "The file is larger than 32 MiB."), (422, "The file cannot be read."),
-          (503, "Another file is being read."),
+          (200, "The customers, and the rows that were left out."), (413, "The file is larger than 32 MiB."),
+          (422, "The file cannot be read."), (503, "Another file is being read."),
         ], result: .response(CustomerFile.self)
       ) { try await self.convert($0) }
     ]

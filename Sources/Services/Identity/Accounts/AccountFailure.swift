@@ -79,6 +79,3 @@ extension LoginRefusal: ProblemConvertible {
     }
   }
 }
-
-/// An answer of most routes of this module.
-let noQuorum = (503, "Too few nodes are up for a quorum.")

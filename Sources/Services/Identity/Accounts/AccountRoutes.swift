@@ -100,15 +100,14 @@ struct AccountRoutes {
     [
       Route(
         .get, "/api/v1/account", access: .account, operation: "ownAccount",
-        summary: "Returns the account's email address and plan.",
-        answers: [(200, "The account."), noQuorum],
+        summary: "Returns the account's email address and plan.", answers: [(200, "The account.")],
         result: .response(AccountSummary.self)
       ) { request in WebResponse(try await summary(of: request.account.userID)) },
       Route(
         .put, "/api/v1/account/country", access: .account, operation: "setCountry",
         summary: "Sets the account's country. A title must be licensed both there and at the viewer's IP address.",
         body: .request(CountryChange.self),
-        answers: [(204, "The country was set."), (400, "There is no such country."), noQuorum]
+        answers: [(204, "The country was set."), (400, "There is no such country.")]
       ) { request in
         let userID = try request.account.userID
         let update = UserTable.set(country: try CountryChange(request: request.json).country, of: userID)
@@ -118,7 +117,7 @@ struct AccountRoutes {
       Route(
         .put, "/api/v1/account/language", access: .account, operation: "setAccountLanguage",
         summary: "Sets the language of the account's emails.", body: .request(LanguageChange.self),
-        answers: [(204, "The language was set."), (400, "The request is malformed."), noQuorum]
+        answers: [(204, "The language was set.")]
       ) { request in
         let language = try LanguageChange(request: request.json).language
         try await available.write(AccountDetails.update(request.account.userID, language: language))
@@ -133,19 +132,17 @@ struct AccountRoutes {
             "Returns viewing history and playback decisions older than this time. Use continues_before_ms or"
               + " playback_decisions_continue_before_ms of the previous response.")
         ],
-        answers: [(200, "One field for each kind of data."), (400, "before_ms is not an integer."), noQuorum],
-        result: .freeForm
+        answers: [(200, "One field for each kind of data."), (400, "before_ms is not an integer.")], result: .freeForm
       ) { request in
         let before = try request.query.optional("before_ms")?.integer(in: .min ... .max) ?? .max
         return WebResponse(json: try await personalData.export(request.account, before: before))
       },
       Route(
         .post, "/api/v1/account/erasure", access: .account, operation: "eraseAccount",
-        summary: "Permanently deletes the account and all its personal data.",
-        body: .request(ErasureRequest.self),
+        summary: "Permanently deletes the account and all its personal data.", body: .request(ErasureRequest.self),
         answers: [
-          (204, "The account was deleted."), (400, "The request is malformed."), (403, "The password is wrong."),
-          (429, "Too many wrong passwords. See Retry-After."), noQuorum,
+          (204, "The account was deleted."), (403, "The password is wrong."),
+          (429, "Too many wrong passwords. See Retry-After."),
         ]
       ) { request in
         let userID = try request.account.userID

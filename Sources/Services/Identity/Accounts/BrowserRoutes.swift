@@ -36,8 +36,7 @@ struct BrowserRoutes {
         summary: "Like POST /api/v1/oauth/device_authorization, but for Marquee's own web pages.",
         body: .request(Device.self),
         answers: [
-          (200, "The codes."), (400, "The request is malformed."), (403, "The request is cross-origin."),
-          (429, "Too many codes. See Retry-After."), noQuorum,
+          (200, "The codes."), (403, "The request is cross-origin."), (429, "Too many codes. See Retry-After."),
         ], result: .response(DeviceAuthorization.self)
       ) { request in
         try request.checkOrigin(signInPath: "/api/v1/oauth/device_authorization")
@@ -50,7 +49,7 @@ struct BrowserRoutes {
       Route(
         .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
         summary: "Signs out the browser session that the cookie identifies.",
-        answers: [(204, "The browser is signed out."), (403, "The request is cross-origin."), noQuorum]
+        answers: [(204, "The browser is signed out."), (403, "The request is cross-origin.")]
       ) { request in
         try request.checkOrigin()
         try await sessions.signOut(refreshToken: Self.cookie.value(in: request))
@@ -70,9 +69,8 @@ struct BrowserRoutes {
       summary: "Like POST \(other), but for Marquee's own web pages: the refresh token is kept in a cookie.",
       body: body,
       answers: [
-        (200, "The browser is signed in."), (400, "The request is malformed."),
-        (403, "Authentication failed, or the request is cross-origin."),
-        (409, "The email address already has an account."), noQuorum,
+        (200, "The browser is signed in."), (403, "Authentication failed, or the request is cross-origin."),
+        (409, "The email address already has an account."),
       ], result: .response(SessionAccess.self)
     ) { request in
       try request.checkOrigin()

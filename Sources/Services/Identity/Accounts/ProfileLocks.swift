@@ -75,9 +75,8 @@ struct ProfileLocks {
         summary: "Sets or removes a profile's PIN. Devices that unlocked it with an earlier PIN must unlock it again.",
         body: .request(PINChange.self),
         answers: [
-          (204, "The PIN was set or removed."), (400, "The request is malformed."), (403, "The password is wrong."),
+          (204, "The PIN was set or removed."), (403, "The password is wrong."),
           (404, "The account has no such profile."), (429, "Too many wrong passwords. See Retry-After."),
-          noQuorum,
         ]
       ) { request in
         try await lock(try request.id("profile_id"), request)
@@ -89,9 +88,8 @@ struct ProfileLocks {
         body: .request(UnlockRequest.self),
         answers: [
           (200, "An access token that unlocks the profile. Refreshed tokens also unlock it."),
-          (400, "The request is malformed."),
           (403, "The PIN is wrong."), (404, "The profile has no PIN or does not belong to this account."),
-          (429, "Too many wrong PINs. See Retry-After."), noQuorum,
+          (429, "Too many wrong PINs. See Retry-After."),
         ], result: .response(AccessToken.self)
       ) { WebResponse(try await unlock($0.id("profile_id"), $0)) },
       Route(
@@ -100,9 +98,7 @@ struct ProfileLocks {
         query: [
           RouteField("keep_playing", .boolean, isRequired: false, "Whether a running film may still send its reports.")
         ],
-        answers: [
-          (200, "An access token that unlocks no profile. Earlier tokens expire within minutes."), noQuorum,
-        ],
+        answers: [(200, "An access token that unlocks no profile. Earlier tokens expire within minutes.")],
         result: .response(AccessToken.self)
       ) { request in
         let keepsPlaying = try request.query.optional("keep_playing")?.boolean() == true

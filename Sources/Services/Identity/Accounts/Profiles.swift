@@ -189,8 +189,7 @@ struct Profiles {
     [
       Route(
         .get, "/api/v1/profiles", access: .user, operation: "profiles", summary: "Lists the account's profiles.",
-        answers: [(200, "The profiles."), (503, "No replica responded.")],
-        result: .response(APIList<KnownProfile>.self)
+        answers: [(200, "The profiles."), (503, "No replica responded.")], result: .response(APIList<KnownProfile>.self)
       ) { request in
         let profiles = try await OutagePolicy.acceptingOneReplica { try await all(of: request.account.userID) }
         if profiles.value.isEmpty, !profiles.hadQuorum {
@@ -203,21 +202,13 @@ struct Profiles {
       Route(
         .post, "/api/v1/profiles", access: .account, operation: "addProfile", summary: "Adds a profile.",
         body: .request(ProfileRequest.self),
-        answers: [
-          (201, "The profile was created."), (400, "The request is malformed."), Self.needsPassword,
-          (409, "The account has too many profiles."),
-          noQuorum,
-        ], result: .response(NewProfile.self)
+        answers: [(201, "The profile was created."), Self.needsPassword, (409, "The account has too many profiles.")],
+        result: .response(NewProfile.self)
       ) { WebResponse(NewProfile(id: try await add($0)), status: 201) },
       Route(
         .put, "/api/v1/profiles/{profile_id:uuid}", access: .account, operation: "changeProfile",
-        summary: "Changes a profile.",
-        body: .request(ProfileRequest.self),
-        answers: [
-          (204, "The profile was changed."), (400, "The request is malformed."), Self.needsPassword,
-          (404, "The account has no such profile."),
-          noQuorum,
-        ]
+        summary: "Changes a profile.", body: .request(ProfileRequest.self),
+        answers: [(204, "The profile was changed."), Self.needsPassword, (404, "The account has no such profile.")]
       ) { request in
         try await change(try request.id("profile_id"), request)
         return WebResponse(204)
@@ -226,9 +217,9 @@ struct Profiles {
         .delete, "/api/v1/profiles/{profile_id:uuid}", access: .account, operation: "removeProfile",
         summary: "Removes a profile.", body: .request(ProfileRemoval.self),
         answers: [
-          (204, "The profile was removed."), (400, "The request is malformed."),
+          (204, "The profile was removed."),
           (403, "The account password is missing or wrong, or the profile's own PIN must be removed first."),
-          (409, "The last profile cannot be removed."), (429, "Too many wrong passwords. See Retry-After."), noQuorum,
+          (409, "The last profile cannot be removed."), (429, "Too many wrong passwords. See Retry-After."),
         ]
       ) { request in
         try await remove(try request.id("profile_id"), request)

@@ -46,14 +46,14 @@ extension StaffService {
         summary: "Signs a member of staff in for 12 hours, with a cookie. Only for Marquee's own web pages.",
         body: .request(StaffCredentials.self),
         answers: [
-          (200, "The browser is signed in."), (400, "The request is malformed."),
-          (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), noQuorum,
+          (200, "The browser is signed in."), (403, "Authentication failed, \(crossOrigin)."),
+          (429, "Too many wrong passwords."),
         ], result: .response(StaffSession.self)
       ) { try await self.openSession($0, on: listener) },
       Route(
         .post, Self.cookie.path + "/tokens", access: .open, listener: listener, operation: "renew\(user)Browser",
         summary: "Returns an access token for the session that the cookie identifies.", body: .freeForm,
-        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin)."), noQuorum],
+        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin).")],
         result: .response(StaffSession.self)
       ) { try await self.renewSession($0, on: listener) },
       Route(

@@ -36,7 +36,7 @@ struct ApprovalRoutes {
       Route(
         .get, Self.path, access: .account, operation: "deviceCode",
         summary: "Describes the device that shows this code. Show it to the viewer before they approve.",
-        answers: [(200, "The device."), Self.badCode, Self.tooMany, noQuorum], result: .response(AskingDevice.self)
+        answers: [(200, "The device."), Self.badCode, Self.tooMany], result: .response(AskingDevice.self)
       ) { request in
         let typed = request.parameters["user_code"] ?? ""
         let found = try await signIn.pending(typed, for: request.account, from: request.place)
@@ -50,10 +50,7 @@ struct ApprovalRoutes {
         .put, Self.path, access: .account, operation: "answerDeviceCode",
         summary: "Approves or denies signing the device that shows this code in to the caller's account.",
         body: .request(Decision.self),
-        answers: [
-          (204, "The answer was saved."), (400, "The request is malformed."), (403, "The token has no session."),
-          Self.badCode, Self.tooMany, noQuorum,
-        ]
+        answers: [(204, "The answer was saved."), (403, "The token has no session."), Self.badCode, Self.tooMany]
       ) { request in
         try await signIn.answer(
           request.parameters["user_code"] ?? "", isApproved: Decision(request: request.json).isApproved,

@@ -52,7 +52,6 @@ extension AccountService {
 
 struct EmailChangeRoutes {
   private static let path = "/api/v1/account/email-change"
-  private static let malformed = (400, "The request is malformed.")
   private static let badCode = (403, "The code is invalid or has expired.")
   fileprivate static let conflict = (409, "The new email address has an account.")
   fileprivate static let tooLate = (409, "The change is being applied.")
@@ -73,8 +72,8 @@ struct EmailChangeRoutes {
         summary: "Asks to change the account's email address, and sends a confirmation email to the new one.",
         body: .request(EmailChangeRequest.self),
         answers: [
-          (202, "The change waits for its confirmation."), Self.malformed, (403, "The password is wrong."),
-          (404, "Email is not configured."), Self.conflict, (429, "Too many wrong passwords or emails."), noQuorum,
+          (202, "The change waits for its confirmation."), (403, "The password is wrong."),
+          (404, "Email is not configured."), Self.conflict, (429, "Too many wrong passwords or emails."),
         ], result: .response(PendingEmail.self)
       ) { request in
         let form = try EmailChangeRequest(request: request.json)
@@ -88,7 +87,7 @@ struct EmailChangeRoutes {
       Route(
         .delete, Self.path, access: .account, operation: "cancelEmailChange",
         summary: "Cancels a pending change of the account's email address.",
-        answers: [(204, "No change is pending."), Self.tooLate, noQuorum]
+        answers: [(204, "No change is pending."), Self.tooLate]
       ) { request in
         try await cancel(request.account.userID)
         return WebResponse(204)
@@ -97,7 +96,7 @@ struct EmailChangeRoutes {
         .put, Self.path + "/confirmation", access: .open, operation: "confirmEmailChange",
         summary: "Applies a change of email address, with the code that was sent to the new one.",
         body: .request(EmailedCode.self),
-        answers: [(204, "The email address has changed."), Self.malformed, Self.badCode, Self.conflict, noQuorum]
+        answers: [(204, "The email address has changed."), Self.badCode, Self.conflict]
       ) { request in
         let change = try await change(request, .confirmChange)
         if change.state == .done { return WebResponse(204) }
@@ -111,7 +110,7 @@ struct EmailChangeRoutes {
         .put, Self.path + "/refusal", access: .open, operation: "refuseEmailChange",
         summary: "Cancels support's change of an email address, with the code that was sent to the old one.",
         body: .request(EmailedCode.self),
-        answers: [(204, "The change is cancelled."), Self.malformed, Self.badCode, noQuorum]
+        answers: [(204, "The change is cancelled."), Self.badCode]
       ) { request in
         guard try await changes.cancel(change(request, .announceChange)) else { throw AccountFailure.badCode }
         return WebResponse(204)

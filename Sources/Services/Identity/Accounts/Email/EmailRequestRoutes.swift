@@ -12,8 +12,6 @@ private struct EmailRequest: APIObject {
 }
 
 struct EmailRequestRoutes {
-  private static let malformed = (400, "The request is malformed.")
-
   let changes: EmailChanges
   let addresses: EmailDirectory
   let throttle: EmailThrottle
@@ -25,20 +23,17 @@ struct EmailRequestRoutes {
       Route(
         .post, "/api/v1/password/letters", access: .open, operation: "forgotPassword",
         summary: "Sends a password reset email.", body: .request(EmailRequest.self),
-        answers: [(204, "An email is sent if the address has an account."), Self.malformed, noEmail, noQuorum]
+        answers: [(204, "An email is sent if the address has an account."), noEmail]
       ) { try await send(.password, to: EmailRequest(request: $0.json).email) },
       Route(
         .post, "/api/v1/cancellation-links", access: .open, operation: "sendCancellationLink",
-        summary: "Emails a link that cancels the subscription without a password.",
-        body: .request(EmailRequest.self),
-        answers: [
-          (204, "An email is sent if the address has an account with a subscription."), Self.malformed, noEmail,
-        ]
+        summary: "Emails a link that cancels the subscription without a password.", body: .request(EmailRequest.self),
+        answers: [(204, "An email is sent if the address has an account with a subscription."), noEmail]
       ) { try await send(.cancellation, to: EmailRequest(request: $0.json).email) },
       Route(
         .post, "/api/v1/account/confirmation-emails", access: .account, operation: "resendConfirmation",
         summary: "Sends the email that confirms the account's email address again.",
-        answers: [(204, "The email is queued."), noEmail, (429, "Too many emails."), noQuorum]
+        answers: [(204, "The email is queued."), noEmail, (429, "Too many emails.")]
       ) { try await resendConfirmation(to: $0.account.userID) },
     ]
   }

@@ -45,9 +45,8 @@ struct EmailRoutes {
         summary: "Sets a new password with the code from a reset email and signs all devices out.",
         body: .request(PasswordReset.self),
         answers: [
-          (204, "The password was changed."), (400, "The request is malformed."),
-          (403, "The code is invalid or has expired."),
-          (429, "Too many password changes. See Retry-After."), noQuorum,
+          (204, "The password was changed."), (403, "The code is invalid or has expired."),
+          (429, "Too many password changes. See Retry-After."),
         ]
       ) { request in
         let reset = try PasswordReset(request: request.json)
@@ -67,10 +66,7 @@ struct EmailRoutes {
         .put, "/api/v1/account/address", access: .open, operation: "confirmAddress",
         summary: "Confirms the account's email address with the code from the confirmation email.",
         body: .request(EmailedCode.self),
-        answers: [
-          (204, "The email address is confirmed."), (400, "The request is malformed."),
-          (403, "The code is invalid or has expired."), noQuorum,
-        ]
+        answers: [(204, "The email address is confirmed."), (403, "The code is invalid or has expired.")]
       ) { request in
         let (userID, mark) = try codes.read(EmailedCode(request: request.json).code, .address)
         let state = try await codes.state(of: userID)
