@@ -11,8 +11,7 @@ public struct Profile: AuthorizedProfile, Equatable {
   public static let field = RouteField("profile_id", .string, format: "uuid", "The viewer's profile.")
   /// What each route that names a profile may answer.
   public static let refusals = [
-    (400, "The request is malformed."), (403, "The profile is locked."),
-    (404, "The account has no such profile, or the resource is not available to it."),
+    (403, "The profile is locked."), (404, "The account has no such profile, or the resource is not available to it."),
     (503, "Too few nodes are up, or the catalogue is still loading."),
   ]
 
