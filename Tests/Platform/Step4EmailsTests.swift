@@ -22,7 +22,7 @@ import World
         try company.cql("INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (\(values))")
       }
     } check: {
-      let expected = [30, 0, -2].map { "-1|\(id(hoursAgo: $0))|\(Company.id(8))|password|2" }
+      let expected = [30, 0, -2].map { (hours: Int64) in "-1|\(id(hoursAgo: hours))|\(Company.id(8))|password|2" }
       #expect(company.bed.rows("SELECT hour, id, user_id, kind, tries FROM marquee.letters") == expected)
     }
   }
