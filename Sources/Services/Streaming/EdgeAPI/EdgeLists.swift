@@ -10,17 +10,12 @@ public enum EdgeList: String, CaseIterable, Sendable {
   /// `KeySet` of the `cacheKey` of every file that may be cached.
   case allowed
 
-  /// The most that an edge of feature level 3 downloads.
-  private static let smallBytes = 48 << 20
   /// A file's name with its length, and its size.
   private static let maxItemBytes = 81
-
-  public var maxBytes: Int { self == .plan ? 192 << 20 : Self.smallBytes }
-
   /// How many files the plan of an edge may have.
-  public static func maxPlannedFiles(capacityBytes: Int64) -> Int {
-    (capacityBytes > EdgeRecord.maxLevelThreeCapacityBytes ? plan.maxBytes : smallBytes) / maxItemBytes
-  }
+  public static let maxPlannedFiles = plan.maxBytes / maxItemBytes
+
+  public var maxBytes: Int { self == .plan ? 192 << 20 : 48 << 20 }
 
   public static func version(of bytes: [UInt8]) -> String { String(XXH3.hash(bytes), radix: 36) }
 }

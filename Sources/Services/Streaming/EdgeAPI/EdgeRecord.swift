@@ -9,8 +9,6 @@ public struct EdgeRecord: APIObject, Equatable, Sendable {
   public static let blank = EdgeRecord()
   private static let maxPrefixes = 1000
   private static let maxCapacityBytes: Int64 = 256 << 40
-  /// Edges and planners of that level cannot cope with more.
-  public static let maxLevelThreeCapacityBytes: Int64 = 16 << 40
 
   public var name = ""
   public var url = ""

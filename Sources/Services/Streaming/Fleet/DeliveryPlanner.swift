@@ -20,7 +20,6 @@ final class DeliveryPlanner {
 
   private let regionPlanner: RegionPlanner
   private let registry: RegistryCopy
-  private let layout: FleetLayout
   private let inventory: Inventory
   private let shelf: Shelf
   private var lastScan: (epoch: Int, at: Instant)?
@@ -28,10 +27,9 @@ final class DeliveryPlanner {
   private var directory: PlanDirectory { regionPlanner.directory }
   private var world: World { regionPlanner.world }
 
-  init(regionPlanner: RegionPlanner, registry: RegistryCopy, layout: FleetLayout, store: FileStore, shelf: Shelf) {
+  init(regionPlanner: RegionPlanner, registry: RegistryCopy, store: FileStore, shelf: Shelf) {
     self.regionPlanner = regionPlanner
     self.registry = registry
-    self.layout = layout
     inventory = Inventory(session: regionPlanner.documents.session, store: store, world: regionPlanner.world)
     self.shelf = shelf
   }
@@ -53,7 +51,7 @@ final class DeliveryPlanner {
       try await publishing {
         try await documents.write(allowed, as: .allowed, replacing: directory.versions)
         guard isComplete, isOrderDue else { return }
-        try await announce()
+        try await documents.announce()
         try await order(works(of: titles))
       }
     }
@@ -61,15 +59,10 @@ final class DeliveryPlanner {
   }
 
   private var isOrderDue: Bool {
-    let last = layout.isRegional ? directory.order?.summary : directory.summaryOfWholePlan
+    let last = directory.order?.summary
     let day = 24 * Self.hourMilliseconds
     return last?.requestMilliseconds != directory.versions.time(of: .planRequest)
       || (last?.madeAtMilliseconds ?? 0) / day != world.clock.wallMilliseconds / day
-      || (!layout.isRegional && last?.fleetDigest != fleetDigest)
-  }
-
-  private var fleetDigest: String {
-    EdgeList.version(of: Array(registry.edges.all.map(\.record.planningLine).joined().utf8))
   }
 
   private func order(_ works: [Work]) async throws {
@@ -80,17 +73,12 @@ final class DeliveryPlanner {
     summary.madeAtMilliseconds = world.clock.wallMilliseconds
     summary.requestMilliseconds = versions.time(of: .planRequest)
     summary.plays = try await countPlays(of: works, versions)
-    let edges = registry.edges
-    if layout.isRegional {
-      try await documents.write(summary.json.utf8, as: .order, replacing: versions)
-    } else {
-      try await planAllRegions(works, summary: summary)
+    try await documents.write(summary.json.utf8, as: .order, replacing: versions)
+    for kind in [DocumentName.history(of:), DocumentName.region] {
+      for (region, _) in versions.named(after: kind) where registry.edges.regions[region] == nil {
+        try await documents.delete(kind(region), versions)
+      }
     }
-    var current: Set<DocumentName> = [.allowed, .history, .order, .announcement, .planRequest, .fillRequest]
-    if edges.regions.keys.contains(where: { directory.plan(of: $0) == nil }) { current.insert(.summary) }
-    current.formUnion(edges.regions.keys.flatMap { [.history(of: $0), .region($0)] })
-    current.formUnion(edges.byName.keys.flatMap { [.plan(of: $0), .titles(of: $0)] })
-    for name in versions.names where !current.contains(name) { try await documents.delete(name, versions) }
   }
 
   /// Adds the whole hours since the last order to the world's history.
@@ -107,28 +95,11 @@ final class DeliveryPlanner {
     return Int([past, current].flatMap(\.values).flatMap(\.values).reduce(0, +))
   }
 
-  /// Below feature level 4.
-  private func planAllRegions(_ works: [Work], summary start: PlanSummary) async throws {
-    var summary = start
-    summary.fleetDigest = fleetDigest
-    let edges = registry.edges
-    try await directory.refresh()
-    for region in edges.regions.keys.sorted() {
-      let plan = try await regionPlanner.plan(
-        region, edges: edges.records(in: region), works: works, publishesEachEdge: true)
-      summary.titles = plan.summary.titles
-      summary.catalogueBytes = plan.summary.catalogueBytes
-      summary.sites += plan.summary.sites
-    }
-    summary.sites.sort { $0.name < $1.name }
-    try await documents.write(summary.json.utf8, as: .summary, replacing: directory.versions)
-  }
-
   // MARK: Regions
 
   /// Plans this node's regions that are due, one after another.
   func planRegions(_ round: JobRound) async throws {
-    guard layout.isRegional, shelf.isWhole else { return }
+    guard shelf.isWhole else { return }
     let due = registry.edges.regions.keys.filter { isDue($0) && round.owns("delivery/\($0)") }.sorted()
     guard !due.isEmpty else { return }
     var loaded: (order: String, works: [Work])?
@@ -142,7 +113,7 @@ final class DeliveryPlanner {
         }
         let edges = registry.edges.records(in: region)
         guard let digest = registry.edges.digests[region], let works = loaded?.works else { return }
-        var plan = try await regionPlanner.plan(region, edges: edges, works: works, publishesEachEdge: false)
+        var plan = try await regionPlanner.plan(region, edges: edges, works: works)
         plan.order = order.version
         plan.summary.madeAtMilliseconds = world.clock.wallMilliseconds
         plan.summary.requestMilliseconds = order.summary.requestMilliseconds
@@ -167,12 +138,8 @@ final class DeliveryPlanner {
     try await directory.refresh()
     try RequestContext.requireQuorum()
     try await change()
-    try await announce()
+    try await documents.announce()
     try await directory.refresh()
-  }
-
-  private func announce() async throws {
-    if layout.isRegional { try await documents.announce() }
   }
 
   /// An episode is taken down with its series.

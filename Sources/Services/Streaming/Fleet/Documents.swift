@@ -10,16 +10,13 @@ struct DocumentName: Hashable {
   let text: String
 
   static let allowed = Self(text: "allowed")
-  /// The `PlanSummary` of the whole fleet, below feature level 4.
-  static let summary = Self(text: "summary")
   /// A `PlanSummary` without sites. Every region is planned anew when it changes.
   static let order = Self(text: "order")
   static func region(_ name: String) -> Self { Self(text: "region/\(name)") }
   static let history = Self(text: "history")
   static func history(of region: String) -> Self { Self(text: "history/\(region)") }
-  /// From feature level 4, its version is in the `RegionPlan`, which also replaces `titles`.
+  /// Its version is in the `RegionPlan`.
   static func plan(of edge: String) -> Self { Self(text: "plan/\(edge)") }
-  static func titles(of edge: String) -> Self { Self(text: "titles/\(edge)") }
   /// These two have no pages. Their version is the time of an operator's last request, in milliseconds since 1970.
   static let planRequest = Self(text: "plan-request")
   static let fillRequest = Self(text: "fill-request")
@@ -37,7 +34,7 @@ struct DocumentVersions {
 
   func time(of request: DocumentName) -> Int64 { Int64(self[request]) ?? 0 }
 
-  /// The documents of one kind, by the region or edge that they are named after.
+  /// The documents of one kind, by the region that they are named after.
   func named(after kind: (String) -> DocumentName) -> [(name: String, version: String)] {
     let prefix = kind("").text
     return names.filter { $0.text.hasPrefix(prefix) }.map { (String($0.text.dropFirst(prefix.count)), self[$0]) }
@@ -158,13 +155,9 @@ struct Documents {
 
   /// The version goes first, so that no reader waits for pages that are gone.
   func delete(_ name: DocumentName, _ versions: DocumentVersions) async throws {
-    try await deleteVersion(of: name)
-    try await deletePages(of: name, version: versions[name])
-  }
-
-  func deleteVersion(of name: DocumentName) async throws {
     _ = try await session.execute(
       "DELETE FROM marquee.delivery_versions WHERE scope = 'all' AND name = ?", [.text(name.text)])
+    try await deletePages(of: name, version: versions[name])
   }
 
   func deletePages(of name: DocumentName, version: String) async throws {

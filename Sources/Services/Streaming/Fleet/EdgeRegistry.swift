@@ -1,5 +1,5 @@
-// The table of registered edges. From feature level 4, each change also sets the registry's version and extends its
-// list of recent changes, in the same lightweight transaction. So a node reads only the edges that have changed.
+// The table of registered edges. Each change also sets the registry's version and extends its list of recent changes,
+// in the same lightweight transaction. So a node reads only the edges that have changed.
 
 import Base
 import EdgeAPI
@@ -28,7 +28,7 @@ struct RegistryLog {
 
   private static let maxChanges = 256
 
-  /// Stands for the version of edges that were all registered below feature level 4.
+  /// Stands for the version of edges that were all registered before the table had one.
   static let unversioned: Int64 = 1
 
   /// 0 while nothing was ever registered.

@@ -1,7 +1,6 @@
 // Which edges are alive and how loaded they are, as this node knows it: from its own check-ins, else from the others'.
 
 import Base
-import EdgeAPI
 import Placement
 import Sessions
 import Web
@@ -17,29 +16,19 @@ final class FleetHealth {
   var onChange: (_ id: UInt64) -> Void = { _ in }
   private var fleet = Roster.empty
   private var fleetVersion: UInt64?
-  private var polledRoster = Roster.empty
-  private let polled: PolledReports
   private let turns = Turns<Int>()
   private let tables: RosterTables
-  private let layout: FleetLayout
   private let world: World
 
-  init(session: AvailableSession, layout: FleetLayout, node: UUID, world: World) {
+  init(session: AvailableSession, node: UUID, world: World) {
     tables = RosterTables(session: session)
     checkIns = CheckIns(tables: tables, node: "\(node)", clock: world.clock)
-    polled = PolledReports(session: session, world: world)
-    self.layout = layout
     self.world = world
     checkIns.onChange = { [weak self] in self?.onChange($0) }
   }
 
   /// Nil if the edge is down.
-  func condition(of id: UInt64) -> EdgeCondition? { checkIns.condition(of: id) ?? polledRoster[id] ?? fleet[id] }
-
-  func take(_ report: EdgeReport, of edge: RegisteredEdge) {
-    checkIns.take(report, of: edge)
-    if layout.isPolled { polled.store(report, of: edge.record.name) }
-  }
+  func condition(of id: UInt64) -> EdgeCondition? { checkIns.condition(of: id) ?? fleet[id] }
 
   /// Reads the version of the fleet's roster, and the roster only if that has changed.
   func follow() async throws {
@@ -56,52 +45,24 @@ final class FleetHealth {
     announce(from: old, to: roster)
   }
 
-  func poll() async throws {
-    try await polled.read()
-    takePolled()
-  }
-
-  func stopPolling() {
-    guard !polled.recent.isEmpty else { return }
-    polled.forget()
-    takePolled()
-  }
-
-  /// The reports that this node has without a read, by name.
-  var knownReports: [String: DatedReport] {
-    var reports = polled.recent
-    reports.keepLatest(of: checkIns.reports)
-    return reports
-  }
-
   /// The latest report of each edge, by name. It reads a row for each node with which edges check in.
   func reports() async throws -> [String: DatedReport] {
-    var reports = polled.recent
-    if layout.isRegional {
-      let now = world.clock.wallMilliseconds
-      let beats = try await tables.heartbeats(from: now - Self.listedMilliseconds, to: now)
-      let batches = try await world.spawner.map(beats, atOnce: 32) { try await self.tables.reports(of: $0.node) }
-      var confirmedAt: [String: Int64] = [:]
-      for (beat, batch) in zip(beats, batches) {
-        for (name, dated) in batch where dated.atMilliseconds > (reports[name]?.atMilliseconds ?? .min) {
-          reports[name] = dated
-          confirmedAt[name] = beat.reportsMilliseconds - CheckIns.maxSilence.wholeMilliseconds
-        }
-      }
-      // An unchanged report is not stored again, but an edge that is alive has kept sending it.
-      for (name, time) in confirmedAt where condition(of: Rendezvous.key(name)) != nil {
-        if let dated = reports[name] { reports[name]?.atMilliseconds = max(dated.atMilliseconds, time) }
+    let now = world.clock.wallMilliseconds
+    let beats = try await tables.heartbeats(from: now - Self.listedMilliseconds, to: now)
+    let batches = try await world.spawner.map(beats, atOnce: 32) { try await self.tables.reports(of: $0.node) }
+    var reports: [String: DatedReport] = [:]
+    var confirmedAt: [String: Int64] = [:]
+    for (beat, batch) in zip(beats, batches) {
+      for (name, dated) in batch where dated.atMilliseconds > (reports[name]?.atMilliseconds ?? .min) {
+        reports[name] = dated
+        confirmedAt[name] = beat.reportsMilliseconds - CheckIns.maxSilence.wholeMilliseconds
       }
     }
-    reports.keepLatest(of: checkIns.reports)
-    return reports
-  }
-
-  private func takePolled() {
-    let old = polledRoster
-    let conditions = polled.recent.map { (Rendezvous.key($0.key), EdgeCondition($0.value.report)) }
-    polledRoster = Roster(Dictionary(conditions, uniquingKeysWith: max))
-    announce(from: old, to: polledRoster)
+    // An unchanged report is not stored again, but an edge that is alive has kept sending it.
+    for (name, time) in confirmedAt where condition(of: Rendezvous.key(name)) != nil {
+      if let dated = reports[name] { reports[name]?.atMilliseconds = max(dated.atMilliseconds, time) }
+    }
+    return reports.merging(checkIns.reports) { $0.atMilliseconds > $1.atMilliseconds ? $0 : $1 }
   }
 
   private func announce(from old: Roster, to new: Roster) {

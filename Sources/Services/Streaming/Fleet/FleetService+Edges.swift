@@ -42,7 +42,7 @@ extension FleetService {
         let (edge, key, tokenID) = try self.authenticate(request)
         var report = try EdgeReport(request: request.json)
         if request.head.value(of: EdgeStreamCheck.capabilityHeader) != nil { report.checksStreams = true }
-        self.health.take(report, of: edge)
+        self.health.checkIns.take(report, of: edge)
         var instructions = self.instructions(for: edge)
         instructions.tokenID = tokenID
         return Self.bytes(instructions.sealed(with: key, nonce: self.host.world.entropy.bytes(SealingKey.nonceBytes)))

@@ -7,8 +7,6 @@ import World
 
 extension FleetService {
   private static let maxEdges = 4096
-  /// At that level every node reads all of them, and their reports, once a second.
-  private static let maxLevelThreeEdges = 500
   private static let noEdge = Problem(404, "no-edge", "No such edge", "marquee edge list shows their names.")
   private static let noQuorum = (503, "Too few nodes are up.")
   private static var regionField: RouteField {
@@ -91,15 +89,14 @@ extension FleetService {
       }
       let time = max(self.host.world.clock.wallMilliseconds, try await self.documents.versions().time(of: mark) + 1)
       try await self.documents.set("\(time)", of: mark)
-      if self.layout.isRegional { try await self.documents.announce() }
+      try await self.documents.announce()
       return WebResponse(DeliveryRequest(milliseconds: time), status: 202)
     }
   }
 
   private func statuses(for request: WebRequest) async throws -> [EdgeStatus] {
     try await registry.followStrictly()
-    if layout.isPolled { try await health.poll() }
-    if layout.isRegional { try await health.follow() }
+    try await health.follow()
     try await directory.refresh()
     let name = try request.query.optional("name")?.text()
     let region = try request.query.optional("region")?.text()
@@ -122,25 +119,21 @@ extension FleetService {
   }
 
   private func add(_ record: EdgeRecord) async throws -> AddedEdge {
-    try require(.edges, for: "An edge")
     let key = Hex.encode(host.world.entropy.bytes(32))
     try await registry.change(record.name) { edges in
       try check(record, among: edges)
       guard edges[record.name] == nil else {
         throw Self.conflict("There is an edge \(record.name) already. Update it, or remove it first.")
       }
-      let count = edges.byName.count
-      guard count < Self.maxEdges else { throw Self.conflict("A cluster has at most \(Self.maxEdges) edges.") }
-      if count >= Self.maxLevelThreeEdges { try require(.largeFleets, for: "A fleet of more than 500 edges") }
+      guard edges.byName.count < Self.maxEdges else {
+        throw Self.conflict("A cluster has at most \(Self.maxEdges) edges.")
+      }
       return RegisteredEdge(record: record, key: key, isDraining: false)
     }
     return AddedEdge(record: record, key: key)
   }
 
   private func check(_ record: EdgeRecord, among edges: KnownEdges) throws {
-    if record.capacityBytes > EdgeRecord.maxLevelThreeCapacityBytes {
-      try require(.largeFleets, for: "An edge of more than 16 TiB")
-    }
     if let other = edges.namesByURL[record.url], other != record.name {
       throw Self.conflict("Edge \(other) has this URL.")
     }
@@ -148,11 +141,6 @@ extension FleetService {
     if let other = neighbour, other.region != record.region {
       throw Self.conflict("Site \(other.site) is in region \(other.region), as edge \(other.name) says.")
     }
-  }
-
-  private func require(_ feature: FeatureGate, for action: String) throws {
-    let current = host.featureLevel
-    guard current.allows(feature) else { throw Self.conflict(feature.level.refusal(of: action, at: current)) }
   }
 
   private static func conflict(_ detail: String) -> Problem { Problem(409, "edges", "Conflict", detail) }

@@ -13,11 +13,8 @@ import World
 
 /// Loop-bound.
 public final class FleetService: Service {
-  /// The time between polls while there are no edges.
-  private static let idleInterval = Duration.seconds(3)
   private static let maxFindings = 10
 
-  let layout: FleetLayout
   let registry: RegistryCopy
   let health: FleetHealth
   let documents: Documents
@@ -31,7 +28,6 @@ public final class FleetService: Service {
   private var steering = Steering([])
   /// By ID.
   private var draining: Set<UInt64> = []
-  private var idleUntil = Instant(nanoseconds: .min)
   private var playbacks = (steered: 0, unsteered: 0)
 
   public init(
@@ -40,16 +36,15 @@ public final class FleetService: Service {
   ) {
     let session = host.availableSession.acting(for: .service("fleet"))
     let world = host.world
-    layout = FleetLayout(host: host)
-    registry = RegistryCopy(session: session, layout: layout, clock: world.clock)
-    health = FleetHealth(session: session, layout: layout, node: host.hostID, world: world)
+    registry = RegistryCopy(session: session, clock: world.clock)
+    health = FleetHealth(session: session, node: host.hostID, world: world)
     summariser = HealthSummariser(tables: RosterTables(session: session), host: host)
     documents = Documents(session: session)
     directory = PlanDirectory(documents: documents)
     lists = ListServer(documents: documents)
     planner = DeliveryPlanner(
       regionPlanner: RegionPlanner(documents: documents, directory: directory, plays: plays, world: world),
-      registry: registry, layout: layout, store: store, shelf: shelf)
+      registry: registry, store: store, shelf: shelf)
     self.addresses = addresses
     self.streams = streams
     self.host = host
@@ -60,7 +55,7 @@ public final class FleetService: Service {
 
   public static var settings: [any SettingsGroup.Type] { [FleetSettings.self] }
   public static var tables: [ServiceTable] {
-    [EdgeRegistry.table, PolledReports.table] + RosterTables.tables + Documents.tables + [Inventory.table]
+    [EdgeRegistry.table] + RosterTables.tables + Documents.tables + [Inventory.table]
   }
 
   public var routes: [Route] { playerAndEdgeRoutes + registryRoutes + deliveryRoutes }
@@ -70,18 +65,17 @@ public final class FleetService: Service {
     [
       BackgroundJob("follow_edge_registry", every: .seconds(1.5)) { _ in try await self.followRegistry() },
       BackgroundJob("follow_edges", every: .milliseconds(750)) { _ in
-        if self.hasRegionalEdges { try await self.health.follow() }
+        if self.hasEdges { try await self.health.follow() }
       },
       BackgroundJob("follow_edge_plans", every: .seconds(1)) { _ in
-        if self.hasRegionalEdges { try await self.directory.follow() }
+        if self.hasEdges { try await self.directory.follow() }
       },
-      BackgroundJob("poll_edges", every: .seconds(1)) { _ in try await self.poll() },
       BackgroundJob("publish_check_ins", every: CheckIns.publishInterval) { _ in
         self.health.checkIns.sweep()
-        if self.layout.isRegional { try await self.health.checkIns.publish() }
+        try await self.health.checkIns.publish()
       },
       BackgroundJob("summarise_edges", every: HealthSummariser.interval) { _ in
-        if self.hasRegionalEdges { try await self.summariser.run() }
+        if self.hasEdges { try await self.summariser.run() }
       },
       BackgroundJob("plan_delivery", every: .seconds(2), round: planner.coordinate),
       BackgroundJob("plan_regions", every: .seconds(1), round: planner.planRegions),
@@ -100,7 +94,7 @@ public final class FleetService: Service {
   }
 
   public var findings: [ServiceFinding] {
-    let lost = statuses(health.knownReports).filter { $0.state == .down || $0.state == .unhealthy }
+    let lost = statuses(health.checkIns.reports).filter { $0.state == .down || $0.state == .unhealthy }
     let named = lost.prefix(Self.maxFindings).map { status in
       let cause = status.state == .down ? "" : status.report?.trouble.map { ": \($0)" } ?? ""
       return ServiceFinding(
@@ -134,26 +128,12 @@ public final class FleetService: Service {
 
   // MARK: Following
 
-  private var hasRegionalEdges: Bool { layout.isRegional && !registry.edges.isEmpty }
-
   private func followRegistry() async throws {
-    guard layout.isRegional else { return }
-    let hadEdges = hasRegionalEdges
+    let hadEdges = hasEdges
     try await registry.follow()
-    guard hasRegionalEdges, !hadEdges else { return }
+    guard hasEdges, !hadEdges else { return }
     try await health.follow()
     try await directory.follow()
-  }
-
-  private func poll() async throws {
-    guard layout.isPolled else { return health.stopPolling() }
-    guard !registry.edges.isEmpty || host.world.clock.now >= idleUntil else { return }
-    idleUntil = host.world.clock.now + Self.idleInterval
-    try await registry.poll()
-    layout.extendOverlap()
-    guard !registry.edges.isEmpty else { return }
-    try await health.poll()
-    try await directory.refresh()
   }
 
   // MARK: Steering

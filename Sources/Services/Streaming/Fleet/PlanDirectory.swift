@@ -10,14 +10,11 @@ import World
 /// Loop-bound.
 final class PlanDirectory {
   private(set) var versions = DocumentVersions()
-  /// Nil before the first one, and below feature level 4.
+  /// Nil before the first one.
   private(set) var order: (version: String, summary: PlanSummary)?
   /// Called when the titles of edges may have changed.
   var onChange: () -> Void = {}
   private var regions: [String: (version: String, plan: RegionPlan)] = [:]
-  /// By edge, from plans that were made below feature level 4.
-  private var holdings: [String: (version: String, titles: TitleSet)] = [:]
-  private var wholeSummary: (version: String, summary: PlanSummary)?
   /// The last one whose documents have all been read.
   private var announcement: Int64?
   private let turns = Turns<Int>()
@@ -28,23 +25,14 @@ final class PlanDirectory {
   func plan(of region: String) -> RegionPlan? { regions[region]?.plan }
 
   /// Empty before its first plan.
-  func planVersion(of edge: EdgeRecord) -> String {
-    regions[edge.region]?.plan.edges[edge.name]?.planVersion ?? versions[.plan(of: edge.name)]
-  }
+  func planVersion(of edge: EdgeRecord) -> String { plan(of: edge.region)?.edges[edge.name]?.planVersion ?? "" }
 
-  func titles(of edge: EdgeRecord) -> TitleSet {
-    regions[edge.region]?.plan.edges[edge.name]?.titles ?? holdings[edge.name]?.titles ?? []
-  }
-
-  /// The summary of a plan that one node made for the whole fleet.
-  var summaryOfWholePlan: PlanSummary? { wholeSummary?.summary }
+  func titles(of edge: EdgeRecord) -> TitleSet { plan(of: edge.region)?.edges[edge.name]?.titles ?? [] }
 
   /// Nil before the first plan. It answers a request only once all these regions do.
   func summary(of names: [String]) -> PlanSummary? {
     let parts = names.compactMap { regions[$0]?.plan.summary }
-    guard var whole = parts.max(by: { $0.madeAtMilliseconds < $1.madeAtMilliseconds }) else {
-      return summaryOfWholePlan
-    }
+    guard var whole = parts.max(by: { $0.madeAtMilliseconds < $1.madeAtMilliseconds }) else { return nil }
     whole.requestMilliseconds = parts.count < names.count ? 0 : parts.map(\.requestMilliseconds).min() ?? 0
     whole.fleetDigest = EdgeList.version(of: Array(parts.map(\.fleetDigest).joined(separator: " ").utf8))
     whole.sites = parts.flatMap(\.sites).sorted { $0.name < $1.name }
@@ -75,25 +63,12 @@ final class PlanDirectory {
       if let plan { regions[region] = (version, plan) } else { isComplete = false }
       hasChanged = true
     }
-    for (edge, version) in latest.named(after: DocumentName.titles(of:)) where holdings[edge]?.version != version {
-      let titles: KeySet? = try await documents.read(.titles(of: edge), in: latest)
-      if let titles { holdings[edge] = (version, TitleSet(titles.keys)) } else { isComplete = false }
-      hasChanged = true
-    }
     regions = regions.filter { !latest[.region($0.key)].isEmpty }
-    holdings = holdings.filter { !latest[.titles(of: $0.key)].isEmpty }
-    order = try await summary(.order, in: latest, known: order)
-    wholeSummary = try await summary(.summary, in: latest, known: wholeSummary)
+    if order?.version != latest[.order] {
+      let bytes = try await documents.read(.order, version: latest[.order])
+      order = try bytes.map { (latest[.order], PlanSummary(response: try JSON(parsing: $0))) }
+    }
     versions = latest
     return isComplete && (order?.version ?? "") == latest[.order]
-  }
-
-  private func summary(
-    _ name: DocumentName, in versions: DocumentVersions, known: (version: String, summary: PlanSummary)?
-  ) async throws -> (version: String, summary: PlanSummary)? {
-    let version = versions[name]
-    if known?.version == version { return known }
-    guard let bytes = try await documents.read(name, version: version) else { return nil }
-    return (version, PlanSummary(response: try JSON(parsing: bytes)))
   }
 }

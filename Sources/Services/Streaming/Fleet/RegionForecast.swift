@@ -10,8 +10,7 @@ struct RegionForecast: Sendable {
   struct Share: Sendable {
     /// Encoded `PlannedFiles`.
     let files: [UInt8]
-    let titleKeys: [UInt64]
-    /// The same, as a part of `sortedTitleKeys`.
+    /// A part of `sortedTitleKeys`.
     let titles: TitleSet
   }
 
@@ -62,10 +61,8 @@ struct RegionForecast: Sendable {
   ///   - members: the edges of one site.
   ///   - previous: for each, the encoded `PlannedFiles` in force.
   func plan(_ members: [EdgeRecord], previous: [[UInt8]?]) -> SitePlan {
-    let edges = members.map { edge in
-      SitePlanner.Edge(
-        name: edge.name, capacityBytes: edge.capacityBytes,
-        maxFiles: EdgeList.maxPlannedFiles(capacityBytes: edge.capacityBytes))
+    let edges = members.map {
+      SitePlanner.Edge(name: $0.name, capacityBytes: $0.capacityBytes, maxFiles: EdgeList.maxPlannedFiles)
     }
     let planner = SitePlanner(files: files, titleKeys: titleKeys, edges: edges)
     let before = previous.map {
@@ -84,11 +81,8 @@ struct RegionForecast: Sendable {
         site.summary.plannedBytes += items[file].sizeBytes
         if !kept.contains(file) { site.summary.newBytes += items[file].sizeBytes }
       }
-      let keys = titles.map { titleKeys[$0] }
-      site.shares.append(
-        Share(
-          files: PlannedFiles(plan[edge].map { items[$0] }).encoded, titleKeys: keys,
-          titles: TitleSet(keys, of: sortedTitleKeys)))
+      let held = TitleSet(titles.map { titleKeys[$0] }, of: sortedTitleKeys)
+      site.shares.append(Share(files: PlannedFiles(plan[edge].map { items[$0] }).encoded, titles: held))
     }
     return site
   }

@@ -1,5 +1,5 @@
-// What all nodes need to know of one region's plan, from feature level 4. The edges' lists of files are documents of
-// their own, whose versions are only here. So a region's new plan takes effect at once for all its edges.
+// What all nodes need to know of one region's plan. The edges' lists of files are documents of their own, whose
+// versions are only here. So a region's new plan takes effect at once for all its edges.
 
 import Base
 import EdgeAPI

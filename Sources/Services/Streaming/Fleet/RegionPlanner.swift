@@ -17,10 +17,8 @@ struct RegionPlanner {
   let world: World
 
   /// Stores the region's history and its edges' lists of files. No edge uses those until the result is published.
-  /// - Parameters:
-  ///   - edges: all of the region.
-  ///   - publishesEachEdge: for feature level 3, where each edge's documents have versions of their own.
-  func plan(_ region: String, edges: [EdgeRecord], works: [Work], publishesEachEdge: Bool) async throws -> RegionPlan {
+  /// - Parameter edges: all of the region.
+  func plan(_ region: String, edges: [EdgeRecord], works: [Work]) async throws -> RegionPlan {
     let forecast = try await forecast(region, countries: Set(edges.flatMap(\.countries)), works: works)
     var plan = RegionPlan(titleKeys: forecast.sortedTitleKeys)
     plan.summary.titles = forecast.titleCount
@@ -32,13 +30,7 @@ struct RegionPlanner {
       }
       let site = try await world.workers.run { [previous] in forecast.plan(members, previous: previous) }
       for (edge, share) in zip(members, site.shares) {
-        let versions = directory.versions
-        if publishesEachEdge {
-          try await documents.write(share.files, as: .plan(of: edge.name), replacing: versions)
-          try await documents.write(KeySet(share.titleKeys).encoded, as: .titles(of: edge.name), replacing: versions)
-        } else {
-          try await documents.writeExpiring(share.files, as: .plan(of: edge.name))
-        }
+        try await documents.writeExpiring(share.files, as: .plan(of: edge.name))
       }
       plan.add(site, of: members)
     }
@@ -47,16 +39,11 @@ struct RegionPlanner {
 
   /// Makes a plan current, and deletes the lists that it replaces.
   func publish(_ plan: RegionPlan, of region: String, edges: [EdgeRecord]) async throws {
-    let versions = directory.versions
     let replaced = edges.map(directory.planVersion)
-    try await documents.write(plan.encoded, as: .region(region), replacing: versions)
+    try await documents.write(plan.encoded, as: .region(region), replacing: directory.versions)
     try await documents.announce()
-    for (edge, version) in zip(edges, replaced) {
-      let name = DocumentName.plan(of: edge.name)
-      if version != plan.edges[edge.name]?.planVersion { try await documents.deletePages(of: name, version: version) }
-      guard !versions[name].isEmpty else { continue }
-      try await documents.deleteVersion(of: name)
-      try await documents.delete(.titles(of: edge.name), versions)
+    for (edge, version) in zip(edges, replaced) where version != plan.edges[edge.name]?.planVersion {
+      try await documents.deletePages(of: .plan(of: edge.name), version: version)
     }
   }
 

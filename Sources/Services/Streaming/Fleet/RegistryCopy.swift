@@ -10,22 +10,21 @@ final class RegistryCopy {
   private static let maxTries = 16
 
   private(set) var edges = KnownEdges()
-  /// False until a quorum has been read.
-  private(set) var isLoaded = false
   /// Is told the name of each edge that was added, changed or removed.
   var onChange: (_ name: String) -> Void = { _ in }
-  /// What `edges` has at least; nil if they were read without a version.
+  /// What `edges` has at least; nil before the first read.
   private var log: RegistryLog?
   private let turns = Turns<Int>()
   private let session: AvailableSession
-  private let layout: FleetLayout
   private let clock: any Clock
 
-  init(session: AvailableSession, layout: FleetLayout, clock: any Clock) {
+  init(session: AvailableSession, clock: any Clock) {
     self.session = session
-    self.layout = layout
     self.clock = clock
   }
+
+  /// False until a quorum has been read.
+  var isLoaded: Bool { log != nil }
 
   /// Reads the version, and the edges only if that has changed.
   func follow() async throws {
@@ -37,20 +36,16 @@ final class RegistryCopy {
     guard !RequestContext.hasLackedQuorum else { throw Problem.busy("Too few replicas of the edge registry are up.") }
   }
 
-  /// Rereads all edges, for as long as some node may change them without setting the version. Once versions
-  /// are in use the read is serial, because `follow` would not notice a stale row.
-  func poll() async throws { try await inTurn { try await readAll(isStrict: layout.isRegional) } }
-
   /// Also sees a change that has just been acknowledged.
-  func followStrictly() async throws { try await inTurn { try await readStrictly() } }
+  func followStrictly() async throws { try await inTurn { try await catchUp(isStrict: true) } }
 
-  /// Changes one edge. From feature level 4, no other change comes between the decision and the write.
+  /// Changes one edge. No other change comes between the decision and the write.
   /// - Parameter decide: is given the current edges. It returns the edge as it should be, or nil to remove it.
   func change(_ name: String, decide: (KnownEdges) throws -> RegisteredEdge?) async throws {
     try await inTurn {
       var attempted: RegisteredEdge??
       for _ in 0..<Self.maxTries {
-        try await readStrictly()
+        try await catchUp(isStrict: true)
         // A write with an unknown outcome may have been applied.
         if let attempted, attempted == edges[name] { return }
         let wanted = try decide(edges)
@@ -63,28 +58,14 @@ final class RegistryCopy {
   }
 
   private func write(_ edge: RegisteredEdge?, named name: String) async throws -> Bool {
-    let statement = EdgeRegistry.change(name, from: edges[name], to: edge)
-    if let log, layout.isRegional {
-      let next = log.adding(edge, named: name, nowMicroseconds: clock.wallMicroseconds)
-      let advance = EdgeRegistry.advance(from: log.version, to: next)
-      guard case .applied = try await session.strong.change([advance, statement]) else { return false }
-      self.log = next
-    } else {
-      guard case .applied = try await session.strong.change(statement.text, statement.values) else { return false }
-    }
+    let known = log ?? RegistryLog()
+    let next = known.adding(edge, named: name, nowMicroseconds: clock.wallMicroseconds)
+    let advance = EdgeRegistry.advance(from: known.version, to: next)
+    let change = EdgeRegistry.change(name, from: edges[name], to: edge)
+    guard case .applied = try await session.strong.change([advance, change]) else { return false }
+    log = next
     set(edge, named: name)
     return true
-  }
-
-  private func readStrictly() async throws {
-    if layout.isRegional { try await catchUp(isStrict: true) }
-    if layout.isPolled { try await readAll(isStrict: true) }
-  }
-
-  private func readAll(isStrict: Bool) async throws {
-    let all = try await read(EdgeRegistry.all, isStrict: isStrict)
-    // One replica alone may lack an edge, which would then be turned away.
-    if isStrict || !RequestContext.hasLackedQuorum { take(all, as: nil) }
   }
 
   /// A read that is not serial may see a new version beside an edge's old row, and the digests reveal that.
@@ -113,7 +94,6 @@ final class RegistryCopy {
     let present = Set(rows.map(\.record.name))
     for name in names ?? edges.byName.keys.sorted() where !present.contains(name) { set(nil, named: name) }
     for edge in rows { set(edge, named: edge.record.name) }
-    isLoaded = true
   }
 
   private func set(_ edge: RegisteredEdge?, named name: String) {

@@ -1,5 +1,5 @@
-// How the state of edges travels between nodes, from feature level 4. A node with which edges check in stores its
-// roster and their reports when they change, and a heartbeat every second.
+// How the state of edges travels between nodes. A node with which edges check in stores its roster and their reports
+// when they change, and a heartbeat every second.
 
 import Base
 import EdgeAPI

@@ -78,21 +78,17 @@ struct FleetNode {
 }
 
 final class Bed {
-  static let levels = [FeatureLevel.three, .four]
-
   let company: Company
   let outside: Outside
   var keys: [String: EdgeKey] = [:]
   private(set) var nodes: [FleetNode] = []
-  var level: FeatureLevel { didSet { for node in nodes { node.host.featureLevel = level } } }
   var service: FleetService { nodes[0].service }
   var site: Site { nodes[0].site }
 
   /// - Parameter owns: which partitions are the first node's.
-  init(level: FeatureLevel = .newest, owns: @escaping (String) -> Bool = { _ in true }) throws {
+  init(owns: @escaping (String) -> Bool = { _ in true }) throws {
     company = try Company()
     outside = Outside(clock: company.loop.world.clock)
-    self.level = level
     try addNode(owns: owns)
   }
 
@@ -103,7 +99,6 @@ final class Bed {
     let store = CountingRunner(EngineRunner(engine: company.bed.engine))
     let host = TestHost(company.loop, store: store)
     host.hostID = Company.id(nodes.count)
-    host.featureLevel = level
     let others = OtherNodes(world: world, directory: outside, localHostID: "a", bearerTokens: nil)
     let service = FleetService(
       host: host, addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), streams: outside,
@@ -143,7 +138,7 @@ final class Bed {
     var report = EdgeReport.blank
     change(&report)
     let service = nodes[node].service
-    if let edge = service.registry.edges[name] { service.health.take(report, of: edge) }
+    if let edge = service.registry.edges[name] { service.health.checkIns.take(report, of: edge) }
   }
 
   /// - Parameter each: runs at the start of every second.

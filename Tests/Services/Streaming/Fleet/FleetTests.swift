@@ -45,9 +45,8 @@ import World
     #expect(!bed.service.checksStreams(Pathway(id: "a", origin: "http://a")))
   }
 
-  @Test(arguments: Bed.levels) func deadDrainingAndUnhealthyEdgesAreDroppedWithinFiveSeconds(level: FeatureLevel) throws
-  {
-    let bed = try Bed(level: level)
+  @Test func deadDrainingAndUnhealthyEdgesAreDroppedWithinFiveSeconds() throws {
+    let bed = try Bed()
     let names = ["a", "b", "c"]
     for name in names { try bed.add(name) }
     #expect(try bed.priority("a,b,c") == ["origin"])
@@ -66,8 +65,8 @@ import World
     #expect(try bed.priority("a,b,b") == ["b", "origin"])
   }
 
-  @Test(arguments: Bed.levels) func eachRegionGetsWhatItsCountriesPlay(level: FeatureLevel) throws {
-    let bed = try Bed(level: level)
+  @Test func eachRegionGetsWhatItsCountriesPlay() throws {
+    let bed = try Bed()
     let videos = try ["one", "two"].map { try bed.publish($0) }
     bed.outside.plays = ["GB": ["one": 90, "two": 10], "DE": ["one": 10, "two": 90]]
     try bed.add("london", site: "lon", #","region":"uk","countries":["GB"]"#)
@@ -85,8 +84,8 @@ import World
     #expect(!bed.service.directory.versions.names.contains { $0.text.hasSuffix("/de") || $0.text.hasSuffix("/berlin") })
   }
 
-  @Test(arguments: Bed.levels) func aRequestedPlanHasAnEdgeThatTheNodeHasNotSeenYet(level: FeatureLevel) throws {
-    let bed = try Bed(level: level)
+  @Test func aRequestedPlanHasAnEdgeThatTheNodeHasNotSeenYet() throws {
+    let bed = try Bed()
     let video = try bed.publish("one")
     try bed.add("a")
     bed.company.pass(seconds: 4)
@@ -119,8 +118,8 @@ import World
     #expect(try (bed.videos(plannedFor: "a") + bed.videos(plannedFor: "b")).contains(launch))
   }
 
-  @Test(arguments: Bed.levels) func aReplacedOrWithdrawnTitleIsNoLongerAllowed(level: FeatureLevel) throws {
-    let bed = try Bed(level: level)
+  @Test func aReplacedOrWithdrawnTitleIsNoLongerAllowed() throws {
+    let bed = try Bed()
     let first = try ["one", "two"].map { try bed.publish($0) }
     try bed.add("a")
     bed.company.pass(seconds: 4)

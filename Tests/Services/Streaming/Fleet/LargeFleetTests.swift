@@ -12,8 +12,8 @@ import World
 @testable import Fleet
 
 @Suite struct FleetHealthTests {
-  private static func bed(edges: [String], nodes: Int = 3, level: FeatureLevel = .newest) throws -> Bed {
-    let bed = try Bed(level: level)
+  private static func bed(edges: [String], nodes: Int = 3) throws -> Bed {
+    let bed = try Bed()
     for _ in 1..<nodes { try bed.addNode() }
     for (index, name) in edges.enumerated() {
       try bed.add(name, site: "s\(index / 10)", #","region":"r\#(index / 50)""#)
@@ -43,9 +43,9 @@ import World
     #expect(bed.nodes[0].store.statements == [String](repeating: EdgeRegistry.version.statement.text, count: 6))
   }
 
-  @Test(arguments: Bed.levels) func otherNodesDropAnEdgeWithinFiveSeconds(level: FeatureLevel) throws {
+  @Test func otherNodesDropAnEdgeWithinFiveSeconds() throws {
     let names = ["dead", "drained", "removed", "sick", "well"]
-    let bed = try Self.bed(edges: names, level: level)
+    let bed = try Self.bed(edges: names)
     func serving() throws -> [String] { try names.filter { try bed.nodes[2].priority($0).contains($0) } }
     try bed.pass(seconds: 3) { for name in names { _ = try bed.checkIn(name, at: 1) } }
     #expect(try serving() == names)
@@ -120,30 +120,6 @@ import World
     #expect(elect(["a", "a", "a"], down: 0) == [1, 2].map(Company.id))
     #expect(elect(["a"]) == [Company.id(0)])
   }
-
-  @Test func noEdgeIsDroppedWhileTheFeatureLevelRises() throws {
-    let bed = try Bed(level: .three)
-    try bed.addNode()
-    let video = try bed.publish("one")
-    try bed.add("a")
-    try bed.pass(seconds: 5) { bed.report("a") }
-    #expect(
-      !bed.nodes.map(\.store.statements).joined().contains { $0.contains("edge_rosters") || $0.contains("changes") })
-    for (node, seconds) in [(1, 3), (0, 20)] {
-      bed.nodes[node].host.featureLevel = .four
-      try bed.pass(seconds: seconds) {
-        bed.report("a")
-        let priority = try bed.nodes[1].priority("a")
-        let videos = try bed.videos(plannedFor: "a", at: 1)
-        #expect(priority == ["a", "origin"] && videos == [video])
-      }
-    }
-    let directory = bed.nodes[1].service.directory
-    #expect(directory.plan(of: "default") != nil && directory.versions[.plan(of: "a")].isEmpty)
-    bed.nodes[1].store.reset()
-    try bed.pass(seconds: 2) { bed.report("a") }
-    #expect(!bed.nodes[1].store.statements.contains { $0.contains("edge_reports") })
-  }
 }
 
 @Suite struct RegistryTests {
@@ -187,20 +163,13 @@ import World
     #expect(other.service.registry.edges["a"]?.isDraining == true)
   }
 
-  @Test func aLargeFleetAndLargeEdgesNeedLevelFour() throws {
-    let bed = try Bed(level: .three)
-    func register(_ numbers: Range<Int>) throws {
-      for number in numbers {
-        let record = #"{"name":"e\#(number)","url":"http://e\#(number)","site":"s\#(number)","prefixes":[]}"#
-        try bed.company.cql(
-          "INSERT INTO marquee_strong.edges (scope, name, record) VALUES ('all', 'e\(number)', '\(record)')")
-      }
+  @Test func theFleetAndItsEdgesHaveLimits() throws {
+    let bed = try Bed()
+    for number in 0..<4095 {
+      let record = #"{"name":"e\#(number)","url":"http://e\#(number)","site":"s\#(number)","prefixes":[]}"#
+      try bed.company.cql(
+        "INSERT INTO marquee_strong.edges (scope, name, record) VALUES ('all', 'e\(number)', '\(record)')")
     }
-    #expect(try bed.add("large", bytes: 17 << 40).text.contains("needs feature level 4"))
-    try register(0..<500)
-    #expect(try bed.add("more").text.contains("needs feature level 4"))
-    try register(500..<4095)
-    bed.level = .four
     #expect(try bed.add("huge", bytes: (256 << 40) + 1).status == 400)
     #expect(try bed.add("large", bytes: 256 << 40).status == 201)
     #expect(try bed.add("more").text.contains("at most 4096 edges"))
