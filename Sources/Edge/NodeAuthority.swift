@@ -27,7 +27,6 @@ struct NodeAuthority: StreamAuthority {
     return !control.isConnected && endsAt >= control.lastContactSeconds && now < endsAt + graceSeconds
   }
 
-  /// A node of an older release answers 404, and the next one is asked.
   func check(_ check: StreamCheck) async throws -> StreamAllowance {
     for node in control.nodes.prefix(Self.maxTries) {
       let id = Hex.encode(entropy.bytes(16))

@@ -21,7 +21,7 @@ public struct EdgeReport: APIObject, Equatable, Sendable {
   public var servedBytes: Int64 = 0
   public var missedBytes: Int64 = 0
   public var originBytes: Int64 = 0
-  /// Set by the node, from `EdgeStreamCheck.capabilityHeader`.
+  /// Set by the node, which refuses it in a request.
   public var checksStreams: Bool?
 
   public enum FillState: String, CaseIterable, APIValue, Sendable {
@@ -43,7 +43,7 @@ public struct EdgeReport: APIObject, Equatable, Sendable {
     field("served_bytes", &servedBytes, "Sent to players since it started.", read: count)
     field("missed_bytes", &missedBytes, "Fetched for players since it started.", read: count)
     field("origin_bytes", &originBytes, "The part of missed_bytes that came from the nodes.", read: count)
-    field("checks_streams", &checksStreams, "Absent for an edge of an older release.", presence: .responseOnly)
+    field("checks_streams", &checksStreams, "Always true.", presence: .responseOnly)
   }
 }
 
@@ -73,7 +73,7 @@ public struct EdgeInstructions: APIObject, Equatable {
   /// The cluster's time, since 1970.
   public var timeMilliseconds: Int64 = 0
   private var encodedMediaKeys: [String] = []
-  /// `limits.media_pass_s`; 0 from a node of an older release.
+  /// `limits.media_pass_s`.
   public var passSeconds: Int64 = 0
   public var capacityBytes: Int64 = 0
   public var isDraining = false

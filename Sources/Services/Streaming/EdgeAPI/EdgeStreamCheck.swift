@@ -6,7 +6,7 @@ import Media
 import Web
 
 public struct EdgeStreamCheck: APIObject {
-  /// An edge that can check streams sends this header with its check-ins. An older node would refuse a new field.
+  /// Nodes of release 0.5.0 give metered streams and downloads only to an edge that checks in with this header.
   public static let capabilityHeader = "Marquee-Checks-Streams"
   public static var blank: Self { Self(StreamCheck(streamID: .blank)) }
 

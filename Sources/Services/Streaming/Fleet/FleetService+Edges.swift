@@ -41,7 +41,7 @@ extension FleetService {
       ) { request in
         let (edge, key, tokenID) = try self.authenticate(request)
         var report = try EdgeReport(request: request.json)
-        if request.head.value(of: EdgeStreamCheck.capabilityHeader) != nil { report.checksStreams = true }
+        report.checksStreams = true
         self.health.checkIns.take(report, of: edge)
         var instructions = self.instructions(for: edge)
         instructions.tokenID = tokenID

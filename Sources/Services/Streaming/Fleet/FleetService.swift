@@ -195,9 +195,7 @@ extension FleetService: EdgeDirectory {
     return names
   }
 
-  public func checksStreams(_ edge: Pathway) -> Bool {
-    health.condition(of: Rendezvous.key(edge.id))?.checksStreams == true
-  }
+  public func checksStreams(_ edge: Pathway) -> Bool { true }
 
   public var hasEdges: Bool { !registry.edges.isEmpty }
 

@@ -9,7 +9,6 @@ import Placement
 /// What steering needs of a report. The worse of two compares as the greater.
 struct EdgeCondition: Comparable {
   private static let troubleBit: UInt8 = 0x80
-  private static let noStreamChecksBit: UInt8 = 0x40
   private static let loadMask: UInt8 = 0x3F
   private static let loadSteps = 50.0
 
@@ -20,12 +19,10 @@ struct EdgeCondition: Comparable {
   init(_ report: EdgeReport) {
     var byte = UInt8(min(1, max(0, report.load)) * Self.loadSteps)
     if report.trouble != nil { byte |= Self.troubleBit }
-    if report.checksStreams != true { byte |= Self.noStreamChecksBit }
     self.byte = byte
   }
 
   var isHealthy: Bool { byte & Self.troubleBit == 0 }
-  var checksStreams: Bool { byte & Self.noStreamChecksBit == 0 }
   var load: Double { Double(byte & Self.loadMask) / Self.loadSteps }
 
   /// Whether the difference is more than a change of load that can wait.

@@ -40,7 +40,6 @@ struct DownloadRoutes {
   let decisions: DecisionLog
   let downloads: any DownloadSlots
   let clock: any Clock
-  let featureLevel: () -> FeatureLevel
 
   private func download(_ wish: ManifestRequest, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
@@ -51,14 +50,9 @@ struct DownloadRoutes {
       var download = Download(
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
         videoID: grant.feature.playedID, profileID: client.profile.id)
-      let now = clock.wallMilliseconds
-      let limit = min(now + Download.lifetimeMilliseconds, grant.planEndMilliseconds)
+      let limit = min(clock.wallMilliseconds + Download.lifetimeMilliseconds, grant.planEndMilliseconds)
       download.expiresMilliseconds = grant.permit.end(atLatest: limit)
-      // Older nodes cannot extend a download's URLs, so those must last by themselves.
-      let isChecked = featureLevel().allows(.checkedDownloads)
-      let seconds = min(Download.fetchMilliseconds, download.expiresMilliseconds - now) / 1000
-      let manifest = try writer.manifest(
-        of: grant, wish, id, for: client, lasting: isChecked ? .usual : .seconds(seconds), needsChecks: isChecked)
+      let manifest = try writer.manifest(of: grant, wish, id, for: client)
       let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.limits.maxDownloads)
       return (
         DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds),

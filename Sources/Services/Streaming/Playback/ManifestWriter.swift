@@ -34,19 +34,17 @@ final class ManifestWriter {
     return variants
   }
 
-  /// - Parameter needsChecks: whether the URLs work only at servers that can ask about them.
   /// - Throws: where no live node has the files, or the device cannot decrypt or decode them.
   func manifest(
     of grant: PlaybackGrant, _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient,
-    lasting lifetime: MediaSigner.Lifetime = .usual, needsChecks: Bool = false
+    lasting lifetime: MediaSigner.Lifetime = .usual
   ) throws -> Manifest {
     let isMetered = lifetime.isMetered
     let encode = grant.encode
     let reached = client.reached
-    var edges =
+    let edges =
       edgeDirectory?.edges(
         for: client.address, isSecure: reached.isSecure, videoID: grant.feature.playedID, playback: sessionID) ?? []
-    if isMetered || needsChecks { edges.removeAll { edgeDirectory?.checksStreams($0) != true } }
     let holders = try encode.holders
     let origin = try origins.best(holders, reached)
     let variants = try variants(of: encode)

@@ -58,8 +58,7 @@ public final class PlaybackService: Service {
     let heartbeats = Heartbeats(streams: streams, positions: positions, events: events, world: world)
     let preview = PreviewRoute(session: session, shelf: shelf, signer: signer, origins: origins)
     let downloading = DownloadRoutes(
-      grants: grants, writer: writer, decisions: decisions, downloads: downloads, clock: world.clock,
-      featureLevel: featureLevel)
+      grants: grants, writer: writer, decisions: decisions, downloads: downloads, clock: world.clock)
     let marks = WatchedMarks(session: session, shelf: shelf, positions: positions, featureLevel: featureLevel)
     let groups: [[Route]] = [
       [starts.route], encodes.routes, heartbeats.routes, [decisions.route, preview.route], downloading.routes,

@@ -38,13 +38,6 @@ import World
     #expect(EdgeStreamAnswer(sealed: sealed, with: key, for: StreamCheck(streamID: Company.id(2)), tokenID: "x") == nil)
   }
 
-  @Test func anEdgeOfAnOlderReleaseGetsNoMeteredStreams() throws {
-    let bed = try Bed()
-    try bed.add("a")
-    #expect(try bed.checkIn("a") == 200)
-    #expect(!bed.service.checksStreams(Pathway(id: "a", origin: "http://a")))
-  }
-
   @Test func deadDrainingAndUnhealthyEdgesAreDroppedWithinFiveSeconds() throws {
     let bed = try Bed()
     let names = ["a", "b", "c"]
