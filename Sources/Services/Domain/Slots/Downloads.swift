@@ -71,21 +71,17 @@ public final class Downloads: DownloadSlots {
           + [AccountStore.put(next, of: userID)]
       )
     }
-    try await ifTableExists {
-      try await session.execute(
-        "INSERT INTO marquee.download_urls (playback_id, user_id, download_id) VALUES (?, ?, ?)",
-        [.uuid(download.id), .uuid(userID), .uuid(kept.id)])
-    }
+    _ = try await session.execute(
+      "INSERT INTO marquee.download_urls (playback_id, user_id, download_id) VALUES (?, ?, ?)",
+      [.uuid(download.id), .uuid(userID), .uuid(kept.id)])
     return kept
   }
 
   /// When a playback's URLs expire at the latest, in seconds since 1970. 0 unless they are a current download's.
   func urlExpirySeconds(of playbackID: UUID) async throws -> Int64 {
-    let rows = try await ifTableExists {
-      try await session.execute(
-        "SELECT user_id, download_id FROM marquee.download_urls WHERE playback_id = ?", [.uuid(playbackID)])
-    }
-    guard let row = rows?.first else { return 0 }
+    let rows = try await session.execute(
+      "SELECT user_id, download_id FROM marquee.download_urls WHERE playback_id = ?", [.uuid(playbackID)])
+    guard let row = rows.first else { return 0 }
     let id: UUID = try row.required("download_id")
     let userID: UUID = try row.required("user_id")
     let stored = try await store.read(userID).downloads.filter { $0.id == id }

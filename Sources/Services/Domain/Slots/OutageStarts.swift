@@ -70,16 +70,12 @@ public struct OutageStarts {
   }
 
   public func all(of userID: UUID) async throws -> [OutageStart] {
-    try await ifTableExists {
-      try await session.read(TableRead(Self.select + " WHERE user_id = ?", [.uuid(userID)], decode: Self.decode))
-    } ?? []
+    try await session.read(TableRead(Self.select + " WHERE user_id = ?", [.uuid(userID)], decode: Self.decode))
   }
 
   /// The start is still checked later.
   func end(_ id: UUID, of userID: UUID) async throws {
-    guard var start = try await ifTableExists({ try await newest(of: userID).first { $0.stream.id == id } }) else {
-      return
-    }
+    guard var start = try await newest(of: userID).first(where: { $0.stream.id == id }) else { return }
     start.stream.heldUntilMilliseconds = 0
     try await add(start)
   }
@@ -94,9 +90,7 @@ public struct OutageStarts {
   }
 
   public func forget(_ userID: UUID) async throws {
-    try await ifTableExists {
-      try await session.execute("DELETE FROM marquee_strong.outage_starts WHERE user_id = ?", [.uuid(userID)])
-    }
+    _ = try await session.execute("DELETE FROM marquee_strong.outage_starts WHERE user_id = ?", [.uuid(userID)])
   }
 
   private static func decode(_ rows: Rows) throws(QueryFailure) -> [OutageStart] {

@@ -28,7 +28,7 @@ public final class StreamLeases {
   /// Milliseconds since 1970.
   private var publishedAt = BoundedCache<UUID, Int64>(capacity: 32_768)
 
-  /// - Parameter isReliable: whether every member reads these leases, and this node's clock agrees with theirs.
+  /// - Parameter isReliable: whether this node's clock agrees with the others'.
   public init(session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool) {
     self.session = session
     self.secrets = secrets

@@ -40,7 +40,7 @@ public final class WatchedStreams {
   /// Up to when it has been read, in seconds since 1970.
   private let inbox: TableFollower<Int64>
 
-  /// - Parameter isReliable: whether every member notifies watchers, and this node's clock agrees with theirs.
+  /// - Parameter isReliable: whether this node's clock agrees with the others'.
   public init(watchers: AccountWatchers, world: World, isReliable: @escaping () -> Bool) {
     self.watchers = watchers
     self.isReliable = isReliable

@@ -36,18 +36,13 @@ public struct PlaybackDecision: APIListItem {
 
   /// Among an account's last 500 requests to play or download.
   public static func grants(to userID: UUID, in session: AvailableSession) async throws -> [GrantedPlayback] {
-    func select(_ columns: String) async throws -> Rows {
-      try await session.execute(
-        "SELECT \(columns) FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)])
-    }
-    let columns = "playback_session_id, profile_id, video_id, refusal"
-    // An upgrade may not have added the columns of the terms yet.
-    let withTerms = try await ifTableExists { try await select(columns + ", played_id, is_download, ends_at") }
-    let rows = if let withTerms { withTerms } else { try await select(columns) }
+    let rows = try await session.execute(
+      "SELECT playback_session_id, profile_id, video_id, refusal, played_id, is_download, ends_at"
+        + " FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)])
     var grants: [GrantedPlayback] = []
     for row in rows where try row.optional("refusal") as String? == nil {
       let id: UUID = try row.required("playback_session_id")
-      let terms = withTerms == nil ? nil : try GrantTerms(row)
+      let terms = try GrantTerms(row)
       // Without terms it may have been either.
       for kind in terms.map({ [$0.kind] }) ?? [.stream, .download] {
         grants.append(
@@ -94,7 +89,7 @@ struct DecisionLog {
   let session: AvailableSession
   let clock: any Clock
 
-  /// Records whether `decide` allows or refuses.
+  /// Records whether `decide` allows or refuses. The answer is given even if no replica takes the record.
   func recording<Answer>(
     _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> (Answer, GrantTerms)
   )
@@ -111,28 +106,22 @@ struct DecisionLog {
   }
 
   private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, granted terms: GrantTerms) async {
-    do {
-      _ = try await session.acting(for: .user(profile.userID)).execute(
-        "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, played_id,"
-          + " is_download, ends_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
-        [
-          .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(terms.playedID),
-          .boolean(terms.kind == .download), .timestamp(terms.endMilliseconds),
-        ])
-    } catch {
-      // An upgrade may not have added the columns of the terms yet.
-      if error.saysSchemaIsMissing { await note(videoID, sessionID, for: profile) }
-    }
+    _ = try? await session.acting(for: .user(profile.userID)).execute(
+      "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, played_id,"
+        + " is_download, ends_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
+      [
+        .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(terms.playedID),
+        .boolean(terms.kind == .download), .timestamp(terms.endMilliseconds),
+      ])
   }
 
-  /// Notes what was decided. An answer does not wait for more than one replica to have it, and is given without any.
-  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem? = nil) async {
+  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem) async {
     _ = try? await session.acting(for: .user(profile.userID)).execute(
       "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, refusal, why)"
         + " VALUES (?, ?, ?, ?, ?, ?)",
       [
-        .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(refusal?.name),
-        .text(refusal?.text),
+        .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(refusal.name),
+        .text(refusal.text),
       ])
   }
 

@@ -38,7 +38,7 @@ public final class PlaybackService: Service {
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner, featureLevel: featureLevel)
-    preferences = PreferenceStore(session: session, clock: world.clock, featureLevel: featureLevel)
+    preferences = PreferenceStore(session: session, clock: world.clock)
     let grants = PlaybackGrants(
       session: session, shelf: shelf, titles: titles, positions: episodes, preferences: preferences, seller: seller,
       withholdsPlans: withholdsPlans, world: world)
@@ -59,7 +59,7 @@ public final class PlaybackService: Service {
     let preview = PreviewRoute(session: session, shelf: shelf, signer: signer, origins: origins)
     let downloading = DownloadRoutes(
       grants: grants, writer: writer, decisions: decisions, downloads: downloads, clock: world.clock)
-    let marks = WatchedMarks(session: session, shelf: shelf, positions: positions, featureLevel: featureLevel)
+    let marks = WatchedMarks(session: session, shelf: shelf, positions: positions)
     let groups: [[Route]] = [
       [starts.route], encodes.routes, heartbeats.routes, [decisions.route, preview.route], downloading.routes,
       history.routes, marks.routes, PreferenceRoutes(store: preferences).routes,

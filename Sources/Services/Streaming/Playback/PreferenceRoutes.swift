@@ -28,13 +28,13 @@ struct PreferenceRoutes {
         answers: [(200, "The preferences.")] + Profile.refusals, result: .response(Preferences.self)
       ) { request in
         let profile = try request.profile
-        return WebResponse(try await store.read(profile.id, inAccount: profile.userID) ?? Preferences())
+        return WebResponse(try await store.read(profile.id, inAccount: profile.userID))
       },
       Route(
         .put, Self.path, access: .profile, operation: "changePreferences",
         summary: "Changes the playback preferences that the request names, and keeps the others.",
         body: .request(PreferenceChange.self),
-        answers: [(204, "The preferences were saved."), (409, "An upgrade is unfinished.")] + Profile.refusals
+        answers: [(204, "The preferences were saved.")] + Profile.refusals
       ) { request in
         try await store.apply(PreferenceChange(request: request.json).preferences, to: request.profile)
         return WebResponse(204)

@@ -20,26 +20,19 @@ struct PreferenceStore {
 
   let session: AvailableSession
   let clock: any Clock
-  let featureLevel: () -> FeatureLevel
 
-  /// Nil until an upgrade is finished.
-  func read(_ profileID: UUID, inAccount userID: UUID) async throws -> Preferences? {
-    guard featureLevel().allows(.profilePreferences) else { return nil }
-    return try await ifTableExists { () async throws -> Preferences? in
-      let rows = try await session.acting(for: .user(userID)).execute(
-        "SELECT \(Self.columns) FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
-      guard let row = rows.first else { return Preferences() }
-      return try Preferences(
-        audioLanguage: row.optional("audio_language"), audioKind: row.optional("audio_kind"),
-        subtitleLanguage: row.optional("subtitle_language"), subtitleKind: row.optional("subtitle_kind"),
-        subtitleSize: row.optional("subtitle_size"), subtitleStyle: row.optional("subtitle_style"),
-        autoplay: row.optional("autoplay"))
-    }
+  func read(_ profileID: UUID, inAccount userID: UUID) async throws -> Preferences {
+    let rows = try await session.acting(for: .user(userID)).execute(
+      "SELECT \(Self.columns) FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
+    guard let row = rows.first else { return Preferences() }
+    return try Preferences(
+      audioLanguage: row.optional("audio_language"), audioKind: row.optional("audio_kind"),
+      subtitleLanguage: row.optional("subtitle_language"), subtitleKind: row.optional("subtitle_kind"),
+      subtitleSize: row.optional("subtitle_size"), subtitleStyle: row.optional("subtitle_style"),
+      autoplay: row.optional("autoplay"))
   }
 
   func apply(_ change: Preferences, to profile: Profile) async throws {
-    // An older node's erasure would miss the row.
-    try FeatureGate.profilePreferences.require(for: "Saving preferences", at: featureLevel())
     let texts = [
       change.audioLanguage, change.audioKind, change.subtitleLanguage, change.subtitleKind, change.subtitleSize,
       change.subtitleStyle,
@@ -59,8 +52,6 @@ struct PreferenceStore {
 
   func forget(profile profileID: UUID) async throws {
     let deletion = SimpleStatement("DELETE FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
-    try await ifTableExists {
-      try await session.execute(deletion, timestampMicroseconds: Person.endMicroseconds(clock))
-    }
+    _ = try await session.execute(deletion, timestampMicroseconds: Person.endMicroseconds(clock))
   }
 }

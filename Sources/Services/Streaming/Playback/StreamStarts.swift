@@ -35,7 +35,7 @@ struct StreamStarts {
         (200, "The title can be played."), (400, "The request is malformed."),
         (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
         (404, "No such title, or the account has no such profile."),
-        (409, "All of the plan's streams are in use (the response lists them), or an upgrade is unfinished."),
+        (409, "All of the plan's streams are in use. The response lists them."),
         (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
       ],
       result: .response(Manifest.self)
@@ -104,8 +104,6 @@ struct StreamStarts {
   }
 
   private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) async throws -> StreamBudget {
-    try FeatureGate.streamsWithoutHeartbeats.require(
-      for: "A stream without heartbeats", at: featureLevel(), pointer: "/keep_alive")
     let length = try await session.sharing(maxAge: .zero).read(EncodeTable.read(.length, of: grant.feature.playedID))
     let milliseconds = try length?.durationMilliseconds ?? 0
     let videoBitrate = Int64(video.map(\.bitrate).max() ?? 0)

@@ -13,10 +13,9 @@ struct WatchedMarks {
   let session: AvailableSession
   let shelf: Shelf
   let positions: Positions
-  let featureLevel: () -> FeatureLevel
 
   var routes: [Route] {
-    let answers = [(204, "The mark was saved."), (409, "An upgrade is unfinished.")] + Profile.refusals
+    let answers = [(204, "The mark was saved.")] + Profile.refusals
     return [
       Route(
         .put, Self.path, access: .profile, lookup: .withAccount, operation: "markWatched",
@@ -32,7 +31,6 @@ struct WatchedMarks {
   }
 
   private func mark(_ request: WebRequest, isWatched: Bool) async throws -> WebResponse {
-    try FeatureGate.episodePositions.require(for: "A watched mark", at: featureLevel())
     guard shelf.isWhole else { throw Shelf.notReady }
     let profile = try request.profile
     let viewer = try shelf.viewer(of: request)

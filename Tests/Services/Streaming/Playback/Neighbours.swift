@@ -58,7 +58,7 @@ extension PlaybackService {
   convenience init(
     session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
-    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest,
+    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(),
     seller: (any PlanSeller)? = nil
   ) {
     let shelf = shelf ?? Shelf(clock: loop.clock)
@@ -72,6 +72,6 @@ extension PlaybackService {
       streams: streams,
       downloads: downloads,
       plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil },
-      featureLevel: { level })
+      featureLevel: { .newest })
   }
 }

@@ -57,13 +57,13 @@ private struct Setup {
   let directory = Directory()
   let service: PlaybackService
 
-  init(on host: String = "node-3", filled: Bool = true, rating: String? = nil, level: FeatureLevel = .newest) throws {
+  init(on host: String = "node-3", filled: Bool = true, rating: String? = nil) throws {
     var title = Title(id: "v", title: "V")
     title.rating = rating
     if filled { try store.fill() }
     service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-      loop, directory: directory, host: host, addresses: Self.addresses, titles: OneTitle(title), level: level)
+      loop, directory: directory, host: host, addresses: Self.addresses, titles: OneTitle(title))
   }
 
   func manifest(level: String? = "adult", keepAlive: KeepAlive = .heartbeat) throws -> Manifest {
@@ -100,11 +100,9 @@ extension String {
 private let unavailable = QueryFailure.request(.unavailable(.localQuorum, required: 2, alive: 1))
 
 @Suite struct ManifestTests {
-  @Test func aMeteredStreamHasABudgetAndWaitsForTheUpgrade() throws {
+  @Test func aMeteredStreamHasABudget() throws {
     #expect(try Setup().manifest().budget == nil)
     #expect(try Setup().manifest(keepAlive: .media).budget?.bytes == 20_317_108_864)
-    let refusal = #expect(throws: Problem.self) { try Setup(level: .three).manifest(keepAlive: .media) }
-    #expect(refusal?.name == "feature-level")
   }
 
   @Test func everythingIsThere() throws {

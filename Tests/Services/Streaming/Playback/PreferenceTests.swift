@@ -44,11 +44,11 @@ private final class NoNodes: MediaDirectory {
   }
 
   @discardableResult
-  private func serve(level: FeatureLevel = .newest) -> PlaybackService {
+  private func serve() -> PlaybackService {
     let service = PlaybackService(
       session: company.session, company.loop, directory: NoNodes(),
       addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), shelf: company.shelf,
-      titles: company, level: level)
+      titles: company)
     company.serve(service)
     return service
   }
@@ -120,11 +120,5 @@ private final class NoNodes: MediaDirectory {
     // A change that was already on its way.
     try change(#""autoplay":false"#)
     #expect(company.bed.rows("SELECT profile_id FROM marquee.profile_preferences").isEmpty)
-  }
-
-  @Test func waitForTheUpgrade() throws {
-    serve(level: .three)
-    #expect(try company.ask(.put, "preferences", #""autoplay":false"#).problem == "feature-level")
-    #expect(try manifest().preferences == nil)
   }
 }
