@@ -112,9 +112,7 @@ public final class MediaFiles {
     let defaults = DefaultTracks { head.target.parameter($0) }
     text = defaults.applied(to: text)
     text = trackNames.applied(to: text)
-    let inStoredOrder = text
     text = DefaultVariants.listedFirst(in: text, isOnCellular: device.isOnCellular)
-    let isReordered = text != inStoredOrder
     if device.isOnCellular { text = try await addingAudioOnlyVariant(to: text) }
     text = TimestampMap.requested(in: text)
     let hasBrowserKeys = head.target.parameters.contains { "\($0.name)=\($0.value)" == Encryption.browserKeysQuery }
@@ -122,8 +120,6 @@ public final class MediaFiles {
     text = addresses.addressed(text, for: grant.playback)
     var name = "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)" + device.queryItems.joined()
     name += defaults.queryItems.joined()
-    // An earlier release serves as many bytes in the stored order, which must not have the same entity tag.
-    if isReordered { name += " reordered" }
     if let rewrite {
       text = try await rewrite(text)
       name = text

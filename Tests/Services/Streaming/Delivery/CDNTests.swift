@@ -100,9 +100,7 @@ private final class NoPeers: MediaDirectory {
     let machine = Machine(
       secretLine: { _ in "" }, secretLines: { $0 == "key" ? [String(repeating: "k", count: 32)] : Self.secrets },
       keyLine: { _ in [] }, makeFetch: { _ in loop.world.fetch })
-    let service = try CDNService(settings, delivery: delivery, machine: machine, world: loop.world, logger: .silent) {
-      .newest
-    }
+    let service = try CDNService(settings, delivery: delivery, machine: machine, world: loop.world, logger: .silent)
     let site = Site(RouteTable(service.routes), loop: loop)
     func status(_ secret: String?) throws -> Int {
       try site.get("/cdn/probe-1/object.mp4", secret.map { "Marquee-Origin-Secret: \($0)\r\n" } ?? "").status

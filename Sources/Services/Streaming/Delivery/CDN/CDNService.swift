@@ -31,19 +31,17 @@ public final class CDNService: Service {
   private let delivery: DeliveryService
   private let world: World
   private let logger: Logger
-  private let featureLevel: () -> FeatureLevel
   private var health = CDNHealth()
   private var reviewedFaults: [CDNFault] = []
   private var sentBytes = 0
 
   public init(
     _ settings: Settings, delivery: DeliveryService, machine: Machine, world: World, logger: Logger,
-    featureLevel: @escaping () -> FeatureLevel
+    featureLevel _: (() -> FeatureLevel)? = nil
   ) throws {
     self.delivery = delivery
     self.world = world
     self.logger = logger
-    self.featureLevel = featureLevel
     let cdn = settings[CDNSettings.self]
     guard let origin = cdn.origin, let site = settings[ProxySettings.self].publicOrigin else {
       provider = nil
@@ -54,10 +52,8 @@ public final class CDNService: Service {
       name: cdn.provider, origin: origin, secretDigests: try cdn.originSecrets(on: machine).map(SHA256.digest),
       manifests: CDNManifests(signer: signer, extraSeconds: cdn.extraSeconds, parts: delivery.parts, world: world),
       probe: CDNProbe(signer: signer, site: site, fetch: machine.makeFetch(Self.fetchThreads), world: world))
-    delivery.cdnManifests = { [weak self] in self?.isUsable == true ? self?.provider?.manifests : nil }
+    delivery.cdnManifests = { [weak self] in self?.health.isUsable == true ? self?.provider?.manifests : nil }
   }
-
-  private var isUsable: Bool { health.isUsable && featureLevel().allows(.cdnSegments) }
 
   public var routes: [Route] { [originRoute, steeringRoute] }
 
@@ -104,7 +100,7 @@ public final class CDNService: Service {
       summary: "Returns a content steering manifest for HLS. It has the CDN before the origin while the CDN works.",
       answers: [(200, "The steering manifest, as JSON.")], result: .binary
     ) { _ in
-      let ids = self.isUsable ? [Pathway.cdnID, Pathway.originID] : [Pathway.originID, Pathway.cdnID]
+      let ids = self.health.isUsable ? [Pathway.cdnID, Pathway.originID] : [Pathway.originID, Pathway.cdnID]
       return WebResponse(json: Pathway.steering(priority: ids, seconds: Self.steeringSeconds))
     }
   }
@@ -147,16 +143,13 @@ public final class CDNService: Service {
           subject, $0.text, remedy: $0.remedy(at: provider.name), severity: $0.isExposure ? .exposure : .failure)
       }
     }
-    guard featureLevel().allows(.cdnSegments) else {
-      return [ServiceFinding(subject, "it works, but is unused during the upgrade", remedy: "finish the upgrade")]
-    }
     let text = "caches segments but no errors; refuses unsigned, altered and expired URLs; has CORS and ranges"
     return [ServiceFinding(subject, text, remedy: "", severity: .good)]
   }
 
   public var gauges: [ServiceGauge] {
     [
-      ServiceGauge("cdn_in_use", "1 while this node's manifests name a CDN.", isUsable ? 1 : 0),
+      ServiceGauge("cdn_in_use", "1 while this node's manifests name a CDN.", health.isUsable ? 1 : 0),
       ServiceGauge("cdn_failing", "1 while the CDN fails this node's probes.", health.fault == nil ? 0 : 1),
       ServiceGauge("cdn_origin_bytes_total", "Bytes of segments that the CDN has requested.", sentBytes),
     ]
