@@ -85,10 +85,11 @@ public struct DownloadRules {
     if trustsShelf, isShelved, let end = expiry(of: download, owner, by: { shelf.decision(on: id, for: $0) }) {
       return end
     }
-    guard let decide = try? await storedDecision(on: id), !RequestContext.hasLackedQuorum else {
+    let stored = try? await OutagePolicy.acceptingOneReplica { try await storedDecision(on: id) }
+    guard let stored, stored.hadQuorum else {
       return min(download.expiresMilliseconds, owner.payer.planEndMilliseconds)
     }
-    return expiry(of: download, owner, by: decide)
+    return expiry(of: download, owner, by: stored.value)
   }
 
   private func expiry(of download: Download, _ owner: Owner, by decide: (Viewer) -> WatchDecision) -> Int64? {

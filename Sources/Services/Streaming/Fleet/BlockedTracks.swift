@@ -78,7 +78,9 @@ public final class BlockedTracks: Service {
     return tracks.contains(file)
   }
 
-  public var jobs: [BackgroundJob] { [BackgroundJob("find_blocked_tracks", every: .seconds(1), round: refresh)] }
+  public var jobs: [BackgroundJob] {
+    [BackgroundJob("find_blocked_tracks", every: .seconds(1), acceptsOneReplica: true, round: refresh)]
+  }
 
   private func refresh(_ round: JobRound) async throws {
     guard loadingDeadline != nil || hasCaches() else { return }

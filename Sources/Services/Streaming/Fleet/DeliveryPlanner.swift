@@ -41,7 +41,6 @@ final class DeliveryPlanner {
     let scan = (epoch: shelf.titlesEpoch + shelf.termsEpoch, at: world.clock.now)
     if let lastScan, !isOrderDue, lastScan.epoch == scan.epoch, scan.at - lastScan.at < Self.rescanInterval { return }
     let isComplete = try await inventory.refresh(in: round)
-    guard !RequestContext.hasLackedQuorum else { return }
     let titles = inventory.titles.filter { isAllowed($0.key) }
     let allowed = try await world.workers.run {
       KeySet(titles.values.flatMap(\.files.items).map(\.file.cacheKey)).encoded
@@ -89,7 +88,6 @@ final class DeliveryPlanner {
     let hours = stored.missingHours(before: hour)
     let past = try await regionPlanner.plays.plays(inHours: hours)
     let current = try await regionPlanner.plays.plays(inHours: hour..<hour + 1)
-    try RequestContext.requireQuorum()
     let history = try await world.workers.run { stored.adding(past, in: hours, of: works, countries: []).encoded }
     try await documents.write(history, as: .history, replacing: versions)
     return Int([past, current].flatMap(\.values).flatMap(\.values).reduce(0, +))
@@ -136,7 +134,6 @@ final class DeliveryPlanner {
   /// change, because the node that did it may have stopped before it could tell them.
   private func publishing(_ change: () async throws -> Void) async throws {
     try await directory.refresh()
-    try RequestContext.requireQuorum()
     try await change()
     try await documents.announce()
     try await directory.refresh()

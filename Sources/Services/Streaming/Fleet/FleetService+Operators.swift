@@ -2,6 +2,7 @@
 
 import Base
 import EdgeAPI
+import Sessions
 import Web
 import World
 
@@ -97,7 +98,9 @@ extension FleetService {
   private func statuses(for request: WebRequest) async throws -> [EdgeStatus] {
     try await registry.followStrictly()
     try await health.follow()
-    try await directory.refresh()
+    do { try await directory.refresh() } catch let failure as QueryFailure where failure.lacksReplicas {
+      // The last known plan is shown.
+    }
     let name = try request.query.optional("name")?.text()
     let region = try request.query.optional("region")?.text()
     return statuses(try await health.reports()).filter { status in

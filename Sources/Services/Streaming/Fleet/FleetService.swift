@@ -60,21 +60,24 @@ public final class FleetService: Service {
 
   public var routes: [Route] { playerAndEdgeRoutes + registryRoutes + deliveryRoutes }
 
-  /// Each `follow` job gets one small row by a shared read, and more only when that has changed.
+  /// Each `follow` job gets one small row by a shared read, and more only when that has changed. Steering goes on
+  /// with one replica, and planning does not.
   public var jobs: [BackgroundJob] {
     [
-      BackgroundJob("follow_edge_registry", every: .seconds(1.5)) { _ in try await self.followRegistry() },
-      BackgroundJob("follow_edges", every: .milliseconds(750)) { _ in
+      BackgroundJob("follow_edge_registry", every: .seconds(1.5), acceptsOneReplica: true) { _ in
+        try await self.followRegistry()
+      },
+      BackgroundJob("follow_edges", every: .milliseconds(750), acceptsOneReplica: true) { _ in
         if self.hasEdges { try await self.health.follow() }
       },
-      BackgroundJob("follow_edge_plans", every: .seconds(1)) { _ in
+      BackgroundJob("follow_edge_plans", every: .seconds(1), acceptsOneReplica: true) { _ in
         if self.hasEdges { try await self.directory.follow() }
       },
-      BackgroundJob("publish_check_ins", every: CheckIns.publishInterval) { _ in
+      BackgroundJob("publish_check_ins", every: CheckIns.publishInterval, acceptsOneReplica: true) { _ in
         self.health.checkIns.sweep()
         try await self.health.checkIns.publish()
       },
-      BackgroundJob("summarise_edges", every: HealthSummariser.interval) { _ in
+      BackgroundJob("summarise_edges", every: HealthSummariser.interval, acceptsOneReplica: true) { _ in
         if self.hasEdges { try await self.summariser.run() }
       },
       BackgroundJob("plan_delivery", every: .seconds(2), round: planner.coordinate),

@@ -74,7 +74,7 @@ final class Inventory {
     self.world = world
   }
 
-  /// Compares it with the published encodes.
+  /// Compares it with the published encodes. It needs a quorum: titles that one replica lacks would be purged.
   /// - Returns: whether every new encode has been tried.
   func refresh(in round: JobRound) async throws -> Bool {
     if !isLoaded { titles = try await stored() }
@@ -86,8 +86,6 @@ final class Inventory {
       }
       return true
     }
-    // One replica alone may lack titles, which would then be purged from the edges.
-    guard !RequestContext.hasLackedQuorum else { return false }
     for id in titles.keys.sorted() where published[id] == nil {
       _ = try await session.execute("DELETE FROM marquee.delivery_titles WHERE video_id = ?", [.text(id)])
       titles[id] = nil

@@ -47,14 +47,14 @@ final class PlanDirectory {
     announcement = latest
   }
 
-  /// Reads the versions of all documents, and those that have changed.
+  /// Reads the versions of all documents, and those that have changed. Only the versions need a quorum, since a
+  /// document is checked against its version.
   /// - Returns: false if something could not be read.
   @discardableResult
   func refresh() async throws -> Bool {
     await turns.wait(for: 0)
     defer { turns.end(0) }
-    let latest = try await documents.versions()
-    guard !RequestContext.hasLackedQuorum else { return false }
+    let latest = try await Documents(session: documents.session.needingQuorum).versions()
     var isComplete = true
     var hasChanged = false
     defer { if hasChanged { onChange() } }

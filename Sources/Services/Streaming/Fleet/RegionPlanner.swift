@@ -56,7 +56,6 @@ struct RegionPlanner {
     let hour = world.clock.wallSeconds / 3600
     let past = try await plays.plays(inHours: hours)
     let current = try await plays.plays(inHours: worldHistory.missingHours(before: hour + 1))
-    try RequestContext.requireQuorum()
     let (history, forecast) = try await world.workers.run {
       let history = stored.adding(past, in: hours, of: works, countries: countries)
       let forecast = RegionForecast(

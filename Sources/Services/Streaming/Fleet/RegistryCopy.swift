@@ -30,10 +30,7 @@ final class RegistryCopy {
   func follow() async throws {
     let version = try await session.sharing(maxAge: .milliseconds(500)).read(EdgeRegistry.version)
     guard version != log?.version else { return }
-    try await inTurn {
-      if try await !catchUp(isStrict: false), !RequestContext.hasLackedQuorum { try await catchUp(isStrict: true) }
-    }
-    guard !RequestContext.hasLackedQuorum else { throw Problem.busy("Too few replicas of the edge registry are up.") }
+    try await inTurn { if try await !catchUp(isStrict: false) { try await catchUp(isStrict: true) } }
   }
 
   /// Also sees a change that has just been acknowledged.
@@ -81,8 +78,7 @@ final class RegistryCopy {
     let rows = try await read(names.map(EdgeRegistry.named) ?? EdgeRegistry.all, isStrict: isStrict)
     if !isStrict {
       let found = Dictionary(rows.map { ($0.record.name, $0) }) { first, _ in first }
-      guard !RequestContext.hasLackedQuorum, digests.allSatisfy({ RegistryLog.digest(of: found[$0.key]) == $0.value })
-      else { return false }
+      guard digests.allSatisfy({ RegistryLog.digest(of: found[$0.key]) == $0.value }) else { return false }
     }
     take(rows, as: names)
     log = latest
@@ -102,8 +98,9 @@ final class RegistryCopy {
     onChange(name)
   }
 
+  /// One replica alone may lack an edge, which would then be turned away.
   private func read<Value>(_ read: TableRead<Value>, isStrict: Bool) async throws -> Value {
-    if isStrict { try await session.strong.read(read) } else { try await session.read(read) }
+    if isStrict { try await session.strong.read(read) } else { try await session.needingQuorum.read(read) }
   }
 
   /// So that an older answer never replaces a newer one.

@@ -87,7 +87,6 @@ public final class OutageStartService: Service {
   private func checkAll(_ round: JobRound) async throws {
     guard round.owns("outage_starts") else { return }
     try await session.scan(OutageStarts.all, pageRows: 200, spawner: world.spawner) { page in
-      guard !RequestContext.hasLackedQuorum else { return false }
       for start in page { try await starts.check(start) { try await check(start) } }
       return true
     }

@@ -68,7 +68,11 @@ public final class PlaybackService: Service {
   }
 
   public var jobs: [BackgroundJob] {
-    [BackgroundJob("close_sittings", every: .seconds(1)) { _ in try await self.positions.endSilentSittings() }]
+    [
+      BackgroundJob("close_sittings", every: .seconds(1), acceptsOneReplica: true) { _ in
+        try await self.positions.endSilentSittings()
+      }
+    ]
   }
 
   public func flush() async { await positions.replicateAll() }
