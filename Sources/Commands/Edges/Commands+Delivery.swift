@@ -16,16 +16,15 @@ extension Command {
 
   public static var deliveryCommands: [Command] {
     [
-      .remote(["delivery", "status"], "Shows the plan, and each edge's fill and traffic.", options: [regionOption]) {
-        arguments in
-        let json = try fleet("/delivery", arguments, "the status")
-        return CommandResult(json, DeliveryText.status(DeliveryStatus(response: json)))
+      FleetService.deliveryStatus.command("the status") {
+        let (status, json) = try fleet($0, "the status")
+        return CommandResult(json, DeliveryText.status(status))
       },
-      .remote(
-        ["delivery", "plan"], "Makes a new plan of which files each edge holds, and shows it.",
+      FleetService.planDelivery.command(
+        "a plan", summary: "Makes a new plan of which files each edge holds, and shows it.",
         notes: "A plan is also made every day at midnight UTC, and when edges are added, resized or removed.", plan),
-      .remote(
-        ["delivery", "fill"], "Has the edges fetch their planned files now, outside their fill windows.",
+      FleetService.fillEdges.command(
+        "a fill",
         options: [OptionRule(name: "--wait", help: "Waits for the end. Exits with 1 if an edge cannot complete.")],
         notes: "The limits on rate and daily bytes still apply.", fill),
       .reporting(
@@ -53,9 +52,9 @@ extension Command {
     ]
   }
 
-  private static func plan(_ arguments: Arguments) throws -> CommandResult {
-    let request = DeliveryRequest(response: try operate(.post, "/delivery/plan", arguments, "a plan"))
-    let status = try followDelivery(arguments) { status, waited in
+  private static func plan(_ given: OperationArguments<NoContent, DeliveryRequest>) throws -> CommandResult {
+    let request = try given.send().value
+    let status = try followDelivery(given.arguments) { status, waited in
       guard waited < planPatience else { throw CommandFailure("there is no new plan; marquee work list may say why") }
       return (status.plan?.requestMilliseconds ?? 0) >= request.milliseconds ? nil : "planning"
     }
@@ -63,12 +62,12 @@ extension Command {
     return CommandResult(plan.json, DeliveryText.plan(plan))
   }
 
-  private static func fill(_ arguments: Arguments) throws -> CommandResult {
-    let request = try operate(.post, "/delivery/fill", arguments, "a fill")
-    guard arguments.has("--wait") else {
+  private static func fill(_ given: OperationArguments<NoContent, DeliveryRequest>) throws -> CommandResult {
+    let request = try given.send().json
+    guard given.arguments.has("--wait") else {
       return CommandResult(request, "the edges begin to fill; marquee delivery status shows their progress")
     }
-    let status = try followDelivery(arguments) { status, waited in
+    let status = try followDelivery(given.arguments) { status, waited in
       let reports = status.edges.filter { $0.state != .down }.compactMap { $0.hasCurrentPlan ? $0.report : nil }
       let isStarting = waited < fillStartPatience && !status.edges.allSatisfy(\.isFilled)
       guard isStarting || reports.contains(where: { $0.fillState == .filling }) else { return nil }
@@ -84,16 +83,18 @@ extension Command {
   private static func followDelivery(
     _ arguments: Arguments, progress: @escaping (DeliveryStatus, _ waited: Duration) throws -> String?
   ) throws -> DeliveryStatus {
-    let client = try APIClient(arguments, scope: "operations", listener: .admin)
+    let call = FleetService.deliveryStatus.call()
+    let client = try APIClient(arguments, for: call.operation)
     defer { showProgress("") }
     return try RealLoop.run { world in
       let began = world.clock.now
-      while true {
-        let request = fleetRequest("/delivery", client, world)
+      return try await Poller(world, every: .milliseconds(500)).wait {
+        let request = call.fleetRequest(from: client, world)
         let status = DeliveryStatus(response: try await client.sendRetrying(request, "the status", world: world))
         guard let text = try progress(status, world.clock.now - began) else { return status }
         showProgress(text)
-        try await world.spawner.sleep(.milliseconds(500 + status.edges.count))
+        try await world.spawner.sleep(.milliseconds(status.edges.count))
+        return nil
       }
     }
   }

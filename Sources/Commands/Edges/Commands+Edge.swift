@@ -32,48 +32,34 @@ extension Command {
         return CommandResult(file.keysJSON(of: .edge), file.rendered(heading: heading, as: .edge))
       },
       .remote(
-        ["edge", "add"], "Registers an edge cache, and writes its key.", positions: ["NAME"],
+        FleetService.addEdge.declaration.command, "Registers an edge cache, and writes its key.", positions: ["NAME"],
         options: [keyFile] + recordOptions(areRequired: true), addEdge),
       .remote(
-        ["edge", "update"], "Changes an edge's registration.", positions: ["NAME"],
+        FleetService.updateEdge.declaration.command, "Changes an edge's registration.", positions: ["NAME"],
         options: recordOptions(areRequired: false), notes: "An option that is left out keeps its value.", updateEdge),
-      .remote(["edge", "list"], "Lists the edge caches and their states.", options: [regionOption]) { arguments in
-        let json = try fleet("/edges", arguments, "the edges")
-        return CommandResult(json, DeliveryText.registry(APIList<EdgeStatus>(response: json).items))
+      FleetService.listEdges.command("the edges") {
+        let (list, json) = try fleet($0, "the edges")
+        return CommandResult(json, DeliveryText.registry(list.items))
       },
-      .remote(
-        ["edge", "drain"], "Steers players away from an edge, for maintenance.", positions: ["NAME"],
-        notes: "It goes on serving the players that still come, and keeps its share of the plan."
-      ) { try change($0, .put, "/drain", outcome: "draining") },
-      .remote(["edge", "resume"], "Steers players to a drained edge again.", positions: ["NAME"]) {
-        try change($0, .delete, "/drain", outcome: "resumed")
-      },
-      .remote(
-        ["edge", "remove"], "Removes an edge from the registry. It stops serving.", positions: ["NAME"],
-        notes: "Its files go to the other edges of its site with the next fill."
-      ) { try change($0, .delete, "", outcome: "removed") },
+      FleetService.drainEdge.command(
+        "the edge", notes: "It goes on serving the players that still come, and keeps its share of the plan."
+      ) { try change($0, outcome: "draining") },
+      FleetService.resumeEdge.command("the edge") { try change($0, outcome: "resumed") },
+      FleetService.removeEdge.command(
+        "the edge", notes: "Its files go to the other edges of its site with the next fill."
+      ) { try change($0, outcome: "removed") },
     ]
   }
 
-  static var regionOption: OptionRule { OptionRule(name: "--region", value: "NAME", help: "Shows only this region.") }
-
   /// Asks for a list of all edges, or of those in `--region`.
-  static func fleet(_ path: String, _ arguments: Arguments, _ what: String) throws -> JSON {
-    let client = try APIClient(arguments, scope: "operations", listener: .admin)
-    let region = arguments.text("--region")
-    let query = region.map { "?region=\(inPath($0))" } ?? ""
-    let json = try RealLoop.run { world in
-      try await client.send(fleetRequest(path + query, client, world), what, world: world)
-    }
-    if let region, json["edges"]?.array?.isEmpty == true {
+  static func fleet<Output>(_ given: OperationArguments<NoContent, Output>, _ what: String) throws -> (Output, JSON)
+  where Output: APIObject {
+    let client = try APIClient(given.arguments, for: given.call.operation)
+    let json = try RealLoop.run { try await client.send(given.call.fleetRequest(from: client, $0), what, world: $0) }
+    if let region = given.arguments.text("--region"), json["edges"]?.array?.isEmpty == true {
       throw CommandFailure("region \(region) has no edges; marquee edge list shows the regions", status: 2)
     }
-    return json
-  }
-
-  /// 4,096 edges with 1,000 prefixes each make a long answer.
-  static func fleetRequest(_ path: String, _ client: APIClient, _ world: World) -> FetchRequest {
-    FetchRequest(.get, client.url(path), headers: client.headers(world), maxBodyBytes: 256 << 20)
+    return (Output(response: json), json)
   }
 
   private static func recordOptions(areRequired: Bool) -> [OptionRule] {
@@ -104,7 +90,7 @@ extension Command {
     // Before the edge is registered, since its key is shown only once.
     try Files.write("\n", to: path, mode: 0o600)
     Files.remove(path)
-    let added = AddedEdge(response: try send(record, .post, "/edges", arguments))
+    let added = try send(FleetService.addEdge.call(input: record), arguments)
     do { try Files.write(added.key + "\n", to: path, mode: 0o600) } catch {
       throw CommandFailure("\(error). The key is lost: run marquee edge remove \(record.name), and add it again")
     }
@@ -114,27 +100,24 @@ extension Command {
 
   private static func updateEdge(_ arguments: Arguments) throws -> CommandResult {
     let name = arguments.words[0]
-    let json = try operate(.get, "/edges?name=\(inPath(name))", arguments, "the edge")
-    let edges = APIList<EdgeStatus>(response: json).items
+    let edges = try FleetService.listEdges.call(query: ["name": name]).send("the edge", arguments).value.items
     guard var record = edges.first(where: { $0.record.name == name })?.record else {
       throw CommandFailure("there is no edge \(name); marquee edge list shows their names", status: 2)
     }
     try record.apply(arguments)
-    _ = try send(record, .put, "/edges/\(inPath(name))", arguments)
+    _ = try send(FleetService.updateEdge.call(name, input: record), arguments)
     return CommandResult(record.json, "updated: \(name)")
   }
 
   /// A refusal names the option, where the node names a JSON field.
-  private static func send(_ record: EdgeRecord, _ method: FetchMethod, _ path: String, _ arguments: Arguments) throws
-    -> JSON
-  {
+  private static func send<Output>(_ call: OperationCall<EdgeRecord, Output>, _ arguments: Arguments) throws -> Output {
     let options = [
       "/url": "--url", "/site": "--site", "/region": "--region", "/countries": "--countries",
       "/capacity_bytes": "--capacity", "/prefixes": "--prefixes", "/fill/window": "--fill-window",
       "/fill/bits_per_second": "--fill-rate", "/fill/daily_bytes": "--fill-limit",
     ]
     do {
-      return try operate(method, path, arguments, "the edge", body: .bytes(record.json.utf8))
+      return try call.send("the edge", arguments).value
     } catch let failure as CommandFailure {
       for (field, option) in options {
         guard let cause = "\(failure)".split(separator: " \(field)").dropFirst().first else { continue }
@@ -144,12 +127,19 @@ extension Command {
     }
   }
 
-  private static func change(_ arguments: Arguments, _ method: FetchMethod, _ suffix: String, outcome: String) throws
-    -> CommandResult
+  private static func change(_ given: OperationArguments<NoContent, NoContent>, outcome: String) throws -> CommandResult
   {
-    let name = arguments.words[0]
-    _ = try operate(method, "/edges/\(inPath(name))\(suffix)", arguments, "the edge")
-    return CommandResult(.object([JSON.Member(outcome, .string(name))]), "\(outcome): \(name)")
+    try given.send()
+    return CommandResult(outcome, given[0], "\(outcome): \(given[0])")
+  }
+}
+
+extension OperationCall {
+  /// 4,096 edges with 1,000 prefixes each make a long answer.
+  func fleetRequest(from client: APIClient, _ world: World) -> FetchRequest {
+    var request = request(from: client, world: world)
+    request.maxBodyBytes = 256 << 20
+    return request
   }
 }
 

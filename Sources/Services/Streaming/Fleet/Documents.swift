@@ -5,6 +5,7 @@ import Base
 import EdgeAPI
 import Sessions
 import Web
+import World
 
 struct DocumentName: Hashable {
   let text: String
@@ -116,7 +117,7 @@ struct Documents {
   /// - Parameter versions: names the version that it replaces.
   func write(_ bytes: [UInt8], as name: DocumentName, replacing versions: DocumentVersions) async throws {
     let version = try await writePages(bytes, as: name, seconds: 0)
-    try await set(version, of: name)
+    try await session.write(Self.setting(version, of: name))
     if versions[name] != version { try await deletePages(of: name, version: versions[name]) }
   }
 
@@ -143,8 +144,13 @@ struct Documents {
     return version
   }
 
-  func set(_ version: String, of name: DocumentName) async throws {
-    try await session.write(Self.setting(version, of: name))
+  /// Records an operator's request, and announces it.
+  /// - Returns: its time, which is later than that of the one before.
+  func request(_ name: DocumentName, by clock: any Clock) async throws -> Int64 {
+    let time = max(clock.wallMilliseconds, try await versions().time(of: name) + 1)
+    try await session.write(Self.setting("\(time)", of: name))
+    try await announce()
+    return time
   }
 
   private static func setting(_ version: String, of name: DocumentName) -> SimpleStatement {

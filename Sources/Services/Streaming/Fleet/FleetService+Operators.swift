@@ -9,90 +9,80 @@ import World
 extension FleetService {
   private static let maxEdges = 4096
   private static let noEdge = Problem(404, "no-edge", "No such edge", "marquee edge list shows their names.")
-  private static let noQuorum = (503, "Too few nodes are up.")
-  private static var regionField: RouteField {
-    RouteField("region", .string, isRequired: false, "Only the edges of this region.")
-  }
+  private static let regionField = RouteField(
+    "region", .string, isRequired: false, "Shows only this region.", option: .named("--region", value: "NAME"))
+  private static let requestAnswers = [(202, "Accepted. GET /delivery shows the result."), (409, "There are no edges.")]
 
-  var registryRoutes: [Route] {
+  public static let listEdges = Operation<NoContent, APIList<EdgeStatus>>(
+    .get, "/edges", access: .operations, listener: .admin, name: "edges",
+    summary: "Lists the edge caches and their states.", command: ["edge", "list"],
+    query: [regionField, RouteField("name", .string, isRequired: false, "Only this edge.", option: .omitted)],
+    answers: [(200, "The edges, by name.")])
+  public static let addEdge = Operation<EdgeRecord, AddedEdge>(
+    .post, "/edges", access: .operations, listener: .admin, name: "addEdge",
+    summary: "Registers an edge cache, and creates its key.", command: ["edge", "add"],
+    answers: [(201, "Registered."), (409, "It conflicts with another edge, or with the cluster.")])
+  public static let updateEdge = Operation<EdgeRecord, NoContent>(
+    .put, "/edges/{name}", access: .operations, listener: .admin, name: "updateEdge",
+    summary: "Replaces an edge's registration. Its name and its key stay.", command: ["edge", "update"],
+    answers: [(204, "Changed."), (404, "No such edge."), (409, "It conflicts with another edge.")])
+  public static let removeEdge = Operation<NoContent, NoContent>(
+    .delete, "/edges/{name}", access: .operations, listener: .admin, name: "removeEdge",
+    summary: "Removes an edge from the registry. It stops serving.", command: ["edge", "remove"],
+    answers: [(204, "Removed."), (404, "No such edge.")])
+  public static let drainEdge = Operation<NoContent, NoContent>(
+    .put, "/edges/{name}/drain", access: .operations, listener: .admin, name: "drainEdge",
+    summary: "Steers players away from an edge, for maintenance.", command: ["edge", "drain"],
+    answers: [(204, "Done."), (404, "No such edge.")])
+  public static let resumeEdge = Operation<NoContent, NoContent>(
+    .delete, "/edges/{name}/drain", access: .operations, listener: .admin, name: "resumeEdge",
+    summary: "Steers players to a drained edge again.", command: ["edge", "resume"],
+    answers: [(204, "Done."), (404, "No such edge.")])
+  public static let deliveryStatus = Operation<NoContent, DeliveryStatus>(
+    .get, "/delivery", access: .operations, listener: .admin, name: "delivery",
+    summary: "Shows the plan, and each edge's fill and traffic.", command: ["delivery", "status"],
+    query: [regionField], answers: [(200, "The status.")])
+  public static let planDelivery = Operation<NoContent, DeliveryRequest>(
+    .post, "/delivery/plan", access: .operations, listener: .admin, name: "planDelivery",
+    summary: "Asks for a new plan now.", command: ["delivery", "plan"], answers: requestAnswers)
+  public static let fillEdges = Operation<NoContent, DeliveryRequest>(
+    .post, "/delivery/fill", access: .operations, listener: .admin, name: "fillEdges",
+    summary: "Has the edges fetch their planned files now, outside their fill windows.", command: ["delivery", "fill"],
+    answers: requestAnswers)
+
+  var operatorRoutes: [Route] {
     [
-      Route(
-        .get, "/edges", access: .operations, listener: .admin, operation: "edges", summary: "Lists the edge caches.",
-        query: [Self.regionField, RouteField("name", .string, isRequired: false, "Only the edge with this name.")],
-        answers: [(200, "The edges, by name."), Self.noQuorum], result: .response(APIList<EdgeStatus>.self)
-      ) { WebResponse(APIList(try await self.statuses(for: $0))) },
-      Route(
-        .post, "/edges", access: .operations, listener: .admin, operation: "addEdge",
-        summary: "Registers an edge cache, and creates its key.", body: .request(EdgeRecord.self),
-        answers: [(201, "Registered."), (409, "It conflicts with another edge, or with the cluster."), Self.noQuorum],
-        result: .response(AddedEdge.self)
-      ) { request in WebResponse(try await self.add(EdgeRecord(request: request.json)), status: 201) },
-      Route(
-        .put, "/edges/{name}", access: .operations, listener: .admin, operation: "updateEdge",
-        summary: "Replaces an edge's registration. Its name and its key stay.", body: .request(EdgeRecord.self),
-        answers: [(204, "Changed."), (404, "No such edge."), (409, "It conflicts with another edge."), Self.noQuorum]
-      ) { request in
-        let record = try EdgeRecord(request: request.json)
+      Self.listEdges.route { request, _ in APIList(try await self.statuses(for: request)) },
+      Self.addEdge.route { _, record in try await self.add(record) },
+      Self.updateEdge.perform { request, record in
         guard record.name == request.parameters["name"] else { throw request.json["name"].refused("It cannot change.") }
-        return try await self.change(record.name) { edge, edges in
+        try await self.change(request) { edge, edges in
           try self.check(record, among: edges)
           edge?.record = record
         }
       },
-      Route(
-        .delete, "/edges/{name}", access: .operations, listener: .admin, operation: "removeEdge",
-        summary: "Removes an edge from the registry. It stops serving.",
-        answers: [(204, "Removed."), (404, "No such edge."), Self.noQuorum]
-      ) { request in try await self.change(request.parameters["name"] ?? "") { edge, _ in edge = nil } },
-      drainRoute(isDraining: true), drainRoute(isDraining: false),
-    ]
-  }
-
-  var deliveryRoutes: [Route] {
-    [
-      Route(
-        .get, "/delivery", access: .operations, listener: .admin, operation: "delivery",
-        summary: "Returns the summary of the current plan, and each edge's fill and traffic.",
-        query: [Self.regionField],
-        answers: [(200, "The status."), Self.noQuorum], result: .response(DeliveryStatus.self)
-      ) { request in
+      Self.removeEdge.perform { request, _ in try await self.change(request) { edge, _ in edge = nil } },
+      Self.drainEdge.perform { request, _ in try await self.change(request) { edge, _ in edge?.isDraining = true } },
+      Self.resumeEdge.perform { request, _ in try await self.change(request) { edge, _ in edge?.isDraining = false } },
+      Self.deliveryStatus.route { request, _ in
         let edges = try await self.statuses(for: request)
         let regions = Set(edges.map(\.record.region))
         var plan = self.directory.summary(of: regions.sorted())
         plan?.sites.removeAll { !regions.contains($0.region) }
-        return WebResponse(DeliveryStatus(plan: plan, edges: edges))
+        return DeliveryStatus(plan: plan, edges: edges)
       },
-      requestRoute("plan", .planRequest, operation: "planDelivery", "Asks for a new plan now."),
-      requestRoute("fill", .fillRequest, operation: "fillEdges", "Has every edge fill now, also outside its window."),
+      Self.planDelivery.route { _, _ in try await self.accept(.planRequest) },
+      Self.fillEdges.route { _, _ in try await self.accept(.fillRequest) },
     ]
   }
 
-  private func drainRoute(isDraining: Bool) -> Route {
-    Route(
-      isDraining ? .put : .delete, "/edges/{name}/drain", access: .operations, listener: .admin,
-      operation: isDraining ? "drainEdge" : "resumeEdge",
-      summary: isDraining ? "Steers players away from an edge." : "Steers players to a drained edge again.",
-      answers: [(204, "Done."), (404, "No such edge."), Self.noQuorum]
-    ) { request in
-      try await self.change(request.parameters["name"] ?? "") { edge, _ in edge?.isDraining = isDraining }
-    }
-  }
+  /// Has every region planned anew.
+  public func requestPlan() async throws { _ = try await documents.request(.planRequest, by: host.world.clock) }
 
-  private func requestRoute(_ word: String, _ mark: DocumentName, operation: String, _ summary: String) -> Route {
-    Route(
-      .post, "/delivery/\(word)", access: .operations, listener: .admin, operation: operation, summary: summary,
-      answers: [(202, "Accepted. GET /delivery shows the result."), (409, "There are no edges."), Self.noQuorum],
-      result: .response(DeliveryRequest.self)
-    ) { _ in
-      try await self.registry.followStrictly()
-      guard !self.registry.edges.isEmpty else {
-        throw Self.conflict("There are no edges. Add one with marquee edge add.")
-      }
-      let time = max(self.host.world.clock.wallMilliseconds, try await self.documents.versions().time(of: mark) + 1)
-      try await self.documents.set("\(time)", of: mark)
-      try await self.documents.announce()
-      return WebResponse(DeliveryRequest(milliseconds: time), status: 202)
-    }
+  private func accept(_ request: DocumentName) async throws -> DeliveryRequest {
+    try await registry.followStrictly()
+    guard hasEdges else { throw Self.conflict("There are no edges. Add one with marquee edge add.") }
+    return DeliveryRequest(milliseconds: try await documents.request(request, by: host.world.clock))
   }
 
   private func statuses(for request: WebRequest) async throws -> [EdgeStatus] {
@@ -108,17 +98,15 @@ extension FleetService {
     }
   }
 
-  /// Changes a registered edge, or removes it if `edit` sets it to nil.
-  private func change(_ name: String, edit: (inout RegisteredEdge?, KnownEdges) throws -> Void) async throws
-    -> WebResponse
-  {
+  /// Changes the edge that a request names, or removes it if `edit` sets it to nil.
+  private func change(_ request: WebRequest, edit: (inout RegisteredEdge?, KnownEdges) throws -> Void) async throws {
+    let name = request.parameters["name"] ?? ""
     try await registry.change(name) { edges in
       var edge = edges[name]
       guard edge != nil else { throw Self.noEdge }
       try edit(&edge, edges)
       return edge
     }
-    return WebResponse(204)
   }
 
   private func add(_ record: EdgeRecord) async throws -> AddedEdge {

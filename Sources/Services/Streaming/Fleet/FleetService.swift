@@ -58,7 +58,7 @@ public final class FleetService: Service {
     [EdgeRegistry.table] + RosterTables.tables + Documents.tables + [Inventory.table]
   }
 
-  public var routes: [Route] { playerAndEdgeRoutes + registryRoutes + deliveryRoutes }
+  public var routes: [Route] { playerAndEdgeRoutes + operatorRoutes }
 
   /// Each `follow` job gets one small row by a shared read, and more only when that has changed. Steering goes on
   /// with one replica, and planning does not.
