@@ -7,7 +7,6 @@ import Licensing
 import LocalSystem
 import Titles
 import Web
-import World
 
 extension Command {
   private static let window = [
@@ -19,15 +18,14 @@ extension Command {
   ]
 
   public static var licenceCommands: [Command] {
-    [
-      .remote(
-        ["licence", "show"], "Shows where, when and on which plans a title may be played.", positions: ["VIDEO_ID"]
-      ) {
-        let rights = try licence(.get, "", $0)
-        return CommandResult(rights, LicenceText.of(TitleLicences(response: rights)))
+    let licence = LicenceOperations.operators
+    return [
+      licence.show.command("the licence") {
+        let rights = try $0.send()
+        return CommandResult(rights.json, LicenceText.of(rights.value))
       },
       .remote(
-        ["licence", "add"], "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
+        licence.addWindow.declaration.command, "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
         options: window,
         notes:
           "A title that never had a window may be played everywhere. Once it has one, it may be played only where a"
@@ -37,74 +35,58 @@ extension Command {
         ["licence", "blackout"], "Adds a blackout, which overrides licence windows.", positions: ["VIDEO_ID"],
         options: window
       ) { try add($0, isBlackout: true) },
-      .remote(
-        ["licence", "remove"], "Removes a window or blackout by its ID.", positions: ["VIDEO_ID", "WINDOW_ID"],
+      licence.removeWindow.command(
+        "the licence", summary: "Removes a window or blackout by its ID.",
         notes: "Without its last window, a title plays nowhere until you add one or run marquee licence open."
-      ) { arguments in
-        let videoID = arguments.words[0]
-        _ = try licence(.delete, "/windows/\(inPath(arguments.words[1]))", arguments)
-        let isClosed = TitleLicences(response: try licence(.get, "", arguments)).isClosed
+      ) { given in
+        try given.send()
+        let isClosed = try licence.show.call(given[0]).send("the licence", given.arguments).value.isClosed
         return CommandResult(
-          .object(["video_id": .string(videoID), "removed": .string(arguments.words[1]), "is_closed": .bool(isClosed)]),
-          lines: ["removed from \(videoID): \(arguments.words[1])"] + (isClosed ? [LicenceText.closed] : []))
+          .object(["video_id": .string(given[0]), "removed": .string(given[1]), "is_closed": .bool(isClosed)]),
+          lines: ["removed from \(given[0]): \(given[1])"] + (isClosed ? [LicenceText.closed] : []))
       },
-      .remote(
-        ["licence", "open"], "Opens a title whose last window was removed, everywhere and on all plans.",
-        positions: ["VIDEO_ID"]
-      ) { arguments in
-        _ = try licence(.delete, "/closure", arguments)
-        return CommandResult(
-          .object(["video_id": .string(arguments.words[0]), "is_closed": false]),
-          "\(arguments.words[0]) is open everywhere and on all plans; blackouts and a take-down still apply")
+      licence.open.command(
+        "the licence", summary: "Opens a title whose last window was removed, everywhere and on all plans."
+      ) {
+        try set($0, "is_closed", false, "is open everywhere and on all plans; blackouts and a take-down still apply")
       },
-      .remote(
-        ["licence", "take-down"], "Blocks a title everywhere and ends its active streams.", positions: ["VIDEO_ID"],
-        options: [OptionRule(name: "--why", value: "TEXT", help: "The reason, for the audit trail.", isRequired: true)]
-      ) { arguments in
-        var request = TakeDownRequest.blank
-        request.why = arguments.text("--why") ?? ""
-        _ = try licence(.put, "/take-down", arguments, body: .request(request))
-        return CommandResult(
-          .object(["video_id": .string(arguments.words[0]), "is_taken_down": true]),
-          "\(arguments.words[0]) is taken down: new playbacks are denied, and active streams end within minutes")
+      licence.takeDown.command("the licence", summary: "Blocks a title everywhere and ends its active streams.") {
+        try set(
+          $0, "is_taken_down", true, "is taken down: new playbacks are denied, and active streams end within minutes")
       },
-      .remote(["licence", "restore"], "Undoes a take-down.", positions: ["VIDEO_ID"]) { arguments in
-        _ = try licence(.delete, "/take-down", arguments)
-        return CommandResult(
-          .object(["video_id": .string(arguments.words[0]), "is_taken_down": false]),
-          "\(arguments.words[0]) can be played again where its windows allow it")
+      licence.restore.command("the licence", summary: "Undoes a take-down.") {
+        try set($0, "is_taken_down", false, "can be played again where its windows allow it")
       },
     ]
   }
 
-  private static func licence(
-    _ method: FetchMethod, _ path: String, _ arguments: Arguments, body: FetchBody = .none
-  ) throws -> JSON {
-    try operate(method, "/licences/\(inPath(arguments.words[0]))\(path)", arguments, "the licence", body: body)
+  /// Sends a change, and reports the title's new state.
+  private static func set<Input>(
+    _ given: OperationArguments<Input, NoContent>, _ state: String, _ value: Bool, _ text: String
+  ) throws -> CommandResult {
+    try given.send()
+    let members = [JSON.Member("video_id", .string(given[0])), JSON.Member(state, .bool(value))]
+    return CommandResult(.object(members), "\(given[0]) \(text)")
   }
 
   private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> CommandResult {
-    func list(_ option: String) throws -> JSON {
+    func list(_ option: String) throws -> Set<String> {
       let items = (arguments.text(option) ?? "").split(separator: ",").map { String($0) }
       guard !items.isEmpty || !arguments.has(option) else {
         throw UsageFailure(message: "\(option) is empty; leave it out to mean all")
       }
-      return .strings(items)
+      return Set(items)
     }
-    var members = [
-      JSON.Member("is_blackout", .bool(isBlackout)), JSON.Member("territories", try list("--territories")),
-      JSON.Member("plans", try list("--plans")),
-    ]
-    for (option, name) in [("--from", "starts_at_ms"), ("--until", "ends_at_ms")] {
-      if let time = try time(option, arguments) { members.append(JSON.Member(name, .integer(time))) }
-    }
-    let answer = try licence(.post, "/windows", arguments, body: .bytes(JSON.object(members).utf8))
-    let added = AddedWindow(response: answer)
-    var lines = [added.id]
-    if !added.isPublished {
-      lines.append("(nothing is published as \(arguments.words[0]) yet)")
-    }
-    return CommandResult(answer, lines: lines)
+    var window = RightsWindow.blank
+    window.isBlackout = isBlackout
+    window.territories = try list("--territories")
+    window.plans = try list("--plans")
+    window.startsAt = try time("--from", arguments)
+    window.endsAt = try time("--until", arguments)
+    let videoID = arguments.words[0]
+    let added = try LicenceOperations.operators.addWindow.call(videoID, input: window).send("the licence", arguments)
+    let notes = added.value.isPublished ? [] : ["(nothing is published as \(videoID) yet)"]
+    return CommandResult(added.json, lines: [added.value.id] + notes)
   }
 }
 

@@ -33,5 +33,5 @@ public struct TakeDownRequest: APIObject, Sendable {
   public static let blank = Self()
   public var why = ""
 
-  public mutating func list(_ field: inout APIFields) { field("why", &why) }
+  public mutating func list(_ field: inout APIFields) { field("why", &why, "The reason, for the audit trail.") }
 }

@@ -1,97 +1,115 @@
 // Rights over HTTP: for operators on the admin listener, and for editors on the public one.
 
 import Base
+import HTTP
 import Titles
 import Web
 
-extension LicensingService: Service {
-  private static let noQuorum = (503, "Too few nodes are up for a quorum.")
+/// The operations at one of the two places where they are served. Commands call the operators'.
+public struct LicenceOperations: Sendable {
+  public static let operators = Self(listener: .admin, prefix: "", suffix: "", reads: .operations, changes: .operations)
+  static let editors = Self(
+    listener: .api, prefix: "/api/v1", suffix: "ForEditors", reads: .content, changes: .licensing)
 
-  /// One of the two places where the routes are served.
-  private struct Mount {
-    static let operators = Mount(listener: .admin, prefix: "", suffix: "", reading: .operations, changing: .operations)
-    static let editors = Mount(
-      listener: .api, prefix: "/api/v1", suffix: "ForEditors", reading: .content, changing: .licensing)
+  let listener: RouteListener
+  /// Before each path.
+  let prefix: String
+  /// After each operation's name.
+  let suffix: String
+  let reads: RouteAccess
+  let changes: RouteAccess
 
-    let listener: RouteListener
-    /// Before each path.
-    let prefix: String
-    /// After each operation's name.
-    let suffix: String
-    let reading: RouteAccess
-    let changing: RouteAccess
+  public var show: Operation<NoContent, TitleLicences> {
+    operation(
+      .get, "", name: "licences", command: "show", "Shows where, when and on which plans a title may be played.",
+      [(200, "The title's rights.")])
   }
 
-  public var routes: [Route] { [Mount.operators, .editors].flatMap { windowRoutes($0) + takeDownRoutes($0) } }
+  public var addWindow: Operation<RightsWindow, AddedWindow> {
+    operation(
+      .post, "/windows", name: "addWindow", command: "add",
+      "Adds a window in which a title may be shown, or a blackout.",
+      [(201, "The window was added."), (409, "The title has too many windows.")])
+  }
 
-  private func windowRoutes(_ mount: Mount) -> [Route] {
+  public var removeWindow: Operation<NoContent, NoContent> {
+    operation(
+      .delete, "/windows/{window_id:uuid}", name: "removeWindow", command: "remove",
+      "Removes a window or a blackout. Removing the last admitting window closes the title everywhere.",
+      [(204, "The window was removed."), (400, "window_id is not a UUID."), (404, "The title has no such window.")])
+  }
+
+  public var open: Operation<NoContent, NoContent> {
+    operation(
+      .delete, "/closure", name: "openTitle", command: "open",
+      "Opens a closed title in all countries and on all plans. Blackouts and a take-down still apply.",
+      [(204, "The title is open."), (404, "No such title."), (409, "The title has licence windows.")])
+  }
+
+  public var takeDown: Operation<TakeDownRequest, NoContent> {
+    operation(
+      .put, "/take-down", name: "takeDown", command: "take-down",
+      "Takes a title down. New playback is refused immediately, and active streams end within minutes.",
+      [(204, "The title is taken down."), (404, "No such title.")])
+  }
+
+  public var restore: Operation<NoContent, NoContent> {
+    operation(
+      .delete, "/take-down", name: "restore", command: "restore",
+      "Reverses a takedown, so that the title's windows apply again.", [(204, "The title is no longer taken down.")])
+  }
+
+  private func operation<Input, Output>(
+    _ method: HTTPMethod, _ path: String, name: String, command: String, _ summary: String,
+    _ answers: [(status: Int, meaning: String)]
+  ) -> Operation<Input, Output> {
+    Operation(
+      method, prefix + "/licences/{video_id}" + path, access: method == .get ? reads : changes, listener: listener,
+      name: name + suffix, summary: summary, command: listener == .admin ? ["licence", command] : [], answers: answers)
+  }
+}
+
+extension LicensingService: Service {
+  public var routes: [Route] { [LicenceOperations.operators, .editors].flatMap(routes(of:)) }
+
+  private func routes(of operations: LicenceOperations) -> [Route] {
     [
-      Route(
-        .get, mount.prefix + "/licences/{video_id}", access: mount.reading, listener: mount.listener,
-        operation: "licences" + mount.suffix,
-        summary: "Returns where, when and on which plans a title may be shown.",
-        answers: [(200, "The title's rights."), Self.noQuorum], result: .response(TitleLicences.self)
-      ) { request in
-        let rights = try await self.rights(of: try request.videoID)
-        return WebResponse(
-          TitleLicences(
-            windows: rights.editorsWindows, isClosed: rights.isClosed, takenDownAt: rights.takeDown?.atMilliseconds,
-            takenDownWhy: rights.takeDown?.why))
+      operations.show.route { request, _ in
+        let rights = try await self.rights(of: request.videoID)
+        return TitleLicences(
+          windows: rights.editorsWindows, isClosed: rights.isClosed, takenDownAt: rights.takeDown?.atMilliseconds,
+          takenDownWhy: rights.takeDown?.why)
       },
-      Route(
-        .post, mount.prefix + "/licences/{video_id}/windows", access: mount.changing, listener: mount.listener,
-        operation: "addWindow" + mount.suffix,
-        summary: "Adds a window in which a title may be shown, or a blackout.",
-        body: .request(RightsWindow.self),
-        answers: [
-          (201, "The window was added."), (400, "The request is malformed."), (409, "The title has too many windows."),
-          Self.noQuorum,
-        ],
-        result: .response(AddedWindow.self)
-      ) { request in
-        var window = RightsWindow(id: request.ids.id())
-        try window.read(request.json)
-        guard try await self.add(window, to: try request.videoID) else {
+      operations.addWindow.route { request, given in
+        var window = given
+        window.id = request.ids.id()
+        guard try await self.add(window, to: request.videoID) else {
           throw Problem(
             409, "windows", "Too many licence windows", "The limit is \(Self.maxWindows) per title. Remove one first.")
         }
-        let isPublished = try await self.isPublished(try request.videoID)
-        return WebResponse(AddedWindow(id: "\(window.id)", isPublished: isPublished), status: 201)
+        return AddedWindow(id: "\(window.id)", isPublished: try await self.isPublished(request.videoID))
       },
-      Route(
-        .delete, mount.prefix + "/licences/{video_id}/windows/{window_id:uuid}", access: mount.changing,
-        listener: mount.listener,
-        operation: "removeWindow" + mount.suffix,
-        summary: "Removes a window or a blackout. Removing the last admitting window closes the title everywhere.",
-        answers: [
-          (204, "The window was removed."), (400, "window_id is not a UUID."), (404, "The title has no such window."),
-          Self.noQuorum,
-        ]
-      ) { request in
+      operations.removeWindow.perform { request, _ in
         guard let id = UUID(request.parameters["window_id"] ?? "") else {
           throw Problem.badRequest("window_id is not a UUID.")
         }
-        guard try await self.remove(id, of: try request.videoID) else {
+        guard try await self.remove(id, of: request.videoID) else {
           throw Problem(404, "no-window", "The title has no such window")
         }
-        return WebResponse(204)
       },
-      Route(
-        .delete, mount.prefix + "/licences/{video_id}/closure", access: mount.changing, listener: mount.listener,
-        operation: "openTitle" + mount.suffix,
-        summary: "Opens a closed title in all countries and on all plans. Blackouts and a take-down still apply.",
-        answers: [
-          (204, "The title is open."), (404, "No such title."), (409, "The title has licence windows."), Self.noQuorum,
-        ]
-      ) { request in
+      operations.open.perform { request, _ in
         if try await !self.rights(of: request.videoID).isClosed { try await self.requireKnown(request.videoID) }
-        guard try await self.open(try request.videoID) else {
+        guard try await self.open(request.videoID) else {
           throw Problem(
             409, "windows", "The title has licence windows",
             "To open it everywhere, first remove them with marquee licence remove.")
         }
-        return WebResponse(204)
       },
+      operations.takeDown.perform { request, given in
+        try await self.requireKnown(request.videoID)
+        try await self.takeDown(request.videoID, why: given.why)
+      },
+      operations.restore.perform { request, _ in try await self.takeDown(request.videoID, why: nil) },
     ]
   }
 
@@ -100,36 +118,6 @@ extension LicensingService: Service {
     guard try await isKnown(videoID) else {
       throw Problem(404, "no-title", "No such title", "No title, episode or encode has this video_id.")
     }
-  }
-
-  private func takeDownRoutes(_ mount: Mount) -> [Route] {
-    [
-      Route(
-        .put, mount.prefix + "/licences/{video_id}/take-down", access: mount.changing, listener: mount.listener,
-        operation: "takeDown" + mount.suffix,
-        summary: "Takes a title down. New playback is refused immediately, and active streams end within minutes.",
-        body: .request(TakeDownRequest.self),
-        answers: [
-          (204, "The title is taken down."), (400, "The request is malformed."),
-          (404, "No such title."),
-          Self.noQuorum,
-        ]
-      ) { request in
-        let why = try TakeDownRequest(request: request.json).why
-        try await self.requireKnown(request.videoID)
-        try await self.takeDown(try request.videoID, why: why)
-        return WebResponse(204)
-      },
-      Route(
-        .delete, mount.prefix + "/licences/{video_id}/take-down", access: mount.changing, listener: mount.listener,
-        operation: "restore" + mount.suffix,
-        summary: "Reverses a takedown, so that the title's windows apply again.",
-        answers: [(204, "The title is no longer taken down."), Self.noQuorum]
-      ) { request in
-        try await self.takeDown(try request.videoID, why: nil)
-        return WebResponse(204)
-      },
-    ]
   }
 }
 
