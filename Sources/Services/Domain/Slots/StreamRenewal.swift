@@ -7,7 +7,6 @@ public struct StreamRenewal: APIObject, Sendable {
     (402, "The account no longer has a plan."),
     (403, "The device is no longer signed in, or the title was taken down."),
     (409, "The stream was ended or lost its slot, or the plan was downgraded."),
-    (503, "Too few nodes are up for a quorum."),
   ]
 
   public static var blank: Self { Self() }

@@ -81,7 +81,7 @@ extension GrantTerms {
 
 /// Loop-bound.
 struct DecisionLog {
-  private static let maxShown = 50
+  fileprivate static let maxShown = 50
   private static let pageRows = 2000
   /// Far ahead, and within the range of a time-based UUID.
   private static let latestMilliseconds: Int64 = 1 << 45
@@ -176,16 +176,11 @@ struct DecisionLog {
   }
 
   var route: Route {
-    Route(
-      .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
-      summary: "Lists an account's playback requests from the last 90 days, with the reason for each refusal.",
-      answers: [(200, "The latest \(Self.maxShown) decisions, newest first."), (400, "user_id is not a UUID.")],
-      result: .response(APIList<PlaybackDecision>.self)
-    ) { request in
+    PlaybackService.listDecisions.route { request, _ in
       guard let userID = UUID(request.parameters["user_id"] ?? "") else {
         throw Problem.badRequest("user_id is not a UUID.")
       }
-      return WebResponse(APIList(try await self.decisions(about: userID)))
+      return APIList(try await self.decisions(about: userID))
     }
   }
 
@@ -197,4 +192,11 @@ struct DecisionLog {
     is_download BOOLEAN, ends_at TIMESTAMP, PRIMARY KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY
     (playback_session_id DESC) AND default_time_to_live = 7776000
     """)
+}
+
+extension PlaybackService {
+  public static let listDecisions = Operation<NoContent, APIList<PlaybackDecision>>(
+    .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, name: "playbackDecisions",
+    summary: "Lists an account's playback requests from the last 90 days, with the reason for each refusal.",
+    answers: [(200, "The latest \(DecisionLog.maxShown) decisions, newest first."), (400, "user_id is not a UUID.")])
 }

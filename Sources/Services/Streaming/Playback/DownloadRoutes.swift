@@ -88,7 +88,7 @@ struct DownloadRoutes {
           "Licenses a title to a device for offline viewing, for 30 days or until its licence or the plan ends. The"
           + " media URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
         body: .request(ManifestRequest.self),
-        answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The title can be downloaded.")] + refusals,
         result: .response(DownloadAnswer.self)
       ) { request in
         WebResponse(try await self.download(ManifestRequest(request: request.json), request))
@@ -99,7 +99,7 @@ struct DownloadRoutes {
         summary:
           "Renews a download for up to 30 days. It ends if its profile may no longer play it in the account's country.",
         body: .request(DownloadRenewal.self),
-        answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The download was renewed.")] + refusals,
         result: .response(DownloadAnswer.self)
       ) { request in
         guard let id = UUID(request.parameters["download_id"] ?? "") else {

@@ -6,6 +6,19 @@ import Sessions
 import Titles
 import Web
 
+extension PlaybackService {
+  public static let listVideos = Operation<NoContent, APIList<EncodedTitle>>(
+    .get, "/api/v1/videos", access: .content, name: "videos", summary: "Lists published titles, 100 per page.",
+    query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
+    answers: [(200, "The titles, each with its manifests.")], priority: .browsing)
+  public static let showEncoding = Operation<NoContent, TitleEncoding>(
+    .get, "/api/v1/videos/{video_id}/encoding", access: .content, name: "encoding",
+    summary: "Returns a published title's encoding profile, renditions and tracks.",
+    answers: [
+      (200, "The encoding metadata."), (404, "No such title."), (503, "All nodes that store the title are down."),
+    ])
+}
+
 /// Loop-bound.
 struct EditorsEncodes {
   /// Published titles a page.
@@ -19,27 +32,11 @@ struct EditorsEncodes {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/api/v1/videos", access: .content, priority: .browsing, operation: "videos",
-        summary: "Lists published titles, 100 per page.",
-        query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
-        answers: [(200, "The titles, each with its manifests."), (503, "Too few nodes are up.")],
-        result: .response(APIList<EncodedTitle>.self)
-      ) { request in
-        WebResponse(
-          try await self.encodedTitles(
-            after: request.query.optional("after")?.text(), reached: request.arrival))
+      PlaybackService.listVideos.route { request, _ in
+        try await encodedTitles(after: request.query.optional("after")?.text(), reached: request.arrival)
       },
-      Route(
-        .get, "/api/v1/videos/{video_id}/encoding", access: .content, operation: "encoding",
-        summary: "Returns a published title's encoding profile, renditions and tracks.",
-        answers: [
-          (200, "The encoding metadata."), (404, "No such title."), (503, "All nodes that store the title are down."),
-        ],
-        result: .response(TitleEncoding.self)
-      ) { request in
-        WebResponse(
-          try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
+      PlaybackService.showEncoding.route { request, _ in
+        try await encoding(request.parameters["video_id"] ?? "", reached: request.arrival)
       },
       heldEncodingRoute,
     ]

@@ -83,7 +83,6 @@ final class Heartbeats {
         (200, "The resume position, from this report or a newer one."),
         (400, "The request is malformed, or the position is past the end of the title."),
         (404, "No such title or episode, or the account has no such profile."),
-        (503, "The schema is not loaded, or too few nodes are up."),
       ],
       result: .response(SavedPosition.self)
     ) { request in
@@ -104,7 +103,7 @@ final class Heartbeats {
       summary: "Renews a stream, and saves its position and events. A player must call it every 20 seconds.",
       body: .request(Heartbeat.self),
       answers: [
-        (200, "The stream was renewed."), (400, "The request is malformed."), (404, "The account has no such profile."),
+        (200, "The stream was renewed."), (404, "The account has no such profile."),
       ] + StreamRenewal.refusals,
       result: .response(HeartbeatAnswer.self)
     ) { try await self.heartbeat($0) }

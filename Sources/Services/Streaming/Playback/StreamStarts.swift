@@ -32,11 +32,11 @@ struct StreamStarts {
       summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
       body: .request(StreamRequest.self),
       answers: [
-        (200, "The title can be played."), (400, "The request is malformed."),
+        (200, "The title can be played."),
         (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
         (404, "No such title, or the account has no such profile."),
         (409, "All of the plan's streams are in use. The response lists them."),
-        (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
+        (503, "Too few nodes are up, or all nodes that store the title are down."),
       ],
       result: .response(Manifest.self)
     ) { request in
