@@ -286,20 +286,7 @@ public final class DeliveryService: Service {
   /// Clips to be encoded: taken from content teams, handed to the node that encodes, removed when used up.
   private var uploadRoutes: [Route] {
     [
-      Route(
-        .put, MediaPath.upload("{upload_id:uuid}").text, access: .content, maxBodyBytes: maxFileBytes,
-        operation: "upload", summary: "Uploads a source file to encode. upload_id is a UUID that the client generates.",
-        body: .binary,
-        answers: [
-          (201, "Stored on this node. It is deleted after a day unless a job uses it."),
-          (400, "upload_id is not a UUID, or the body is empty."),
-          (409, "This upload_id is already in use. The existing upload is unchanged."),
-          (412, "The If-Match or If-None-Match condition failed."),
-          (413, "The file is too large, or it exceeds the upload quota on this node."),
-          (507, "Not enough disk space."),
-        ],
-        result: .response(ReceivedUpload.self)
-      ) { request in
+      Self.upload(maxBytes: maxFileBytes).route { request, _ in
         let id = try Self.uploadID(request)
         guard try await self.uploads.precondition(id, request.head) == .holds else { throw Problem.preconditionFailed }
         if request.arrival.isBalanced, request.bearer != nil,
@@ -309,7 +296,7 @@ public final class DeliveryService: Service {
         }
         let received = try await self.uploads.receive(
           id, of: request.bearer?.subject ?? "", body: request.body, announcedBytes: request.announcedBytes)
-        return WebResponse(ReceivedUpload(id: "\(id)", file: received), status: 201)
+        return ReceivedUpload(id: "\(id)", file: received)
       },
       Route(
         .get, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "fetchUpload",

@@ -206,23 +206,8 @@ final class ResumableUploads {
   }
 
   var routes: [Route] {
-    let path = MediaPath.upload("{upload_id:uuid}").text
-    let refusals = [
-      (400, "The request is malformed."),
-      (409, "Earlier bytes are missing, the upload_id is already in use, or a newer request has taken over."),
-      (413, "The file is too large, or it exceeds the upload quota on this node."), (507, "Not enough disk space."),
-    ]
-    return [
-      Route(
-        .get, path + "/bytes", access: .content, operation: "uploadOffset",
-        summary: "Returns the offset at which to resume an upload, whichever nodes received it; 0 for a new upload.",
-        query: [
-          RouteField(
-            "size_bytes", .integer, isRequired: false,
-            "The whole file's size. If given, a file that exceeds a limit or the free disk space is refused now.")
-        ],
-        answers: [(200, "The offset.")] + refusals, result: .response(UploadOffset.self)
-      ) { [self] request in
+    [
+      DeliveryService.uploadOffset.rawRoute { [self] request in
         let upload = try Upload(request, secrets)
         let total = try request.query.optional("size_bytes")?.integer(in: 1 ... .max)
         if let node = try await home(of: upload, request) {
@@ -230,12 +215,7 @@ final class ResumableUploads {
         }
         return WebResponse(UploadOffset(offset: try await offset(of: upload, total: total)))
       },
-      Route(
-        .put, path + "/bytes", access: .content, maxBodyBytes: UInt64(maxBytes), operation: "uploadBytes",
-        summary: "Uploads all or part of a source file from an offset. Bytes received before an interruption are kept.",
-        body: .binary, query: UploadOffset.fields, answers: [(200, "The next offset.")] + refusals,
-        result: .response(UploadOffset.self)
-      ) { [self] request in
+      DeliveryService.uploadBytes(maxBytes: UInt64(maxBytes)).rawRoute { [self] request in
         let upload = try Upload(request, secrets)
         let offset = try request.query["offset"].integer(in: 0...maxBytes)
         if let node = try await home(of: upload, request) {
@@ -244,26 +224,11 @@ final class ResumableUploads {
         let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
         return WebResponse(UploadOffset(offset: bytes))
       },
-      Route(
-        .delete, path + "/bytes", access: .content, operation: "discardUpload",
-        summary: "Discards an upload that is not complete, which frees its quota.",
-        answers: [(204, "No live node has its bytes any more."), (400, "upload_id is not a UUID.")]
-      ) { [self] request in
+      DeliveryService.discardUpload.perform { [self] request, _ in
         let upload = try Upload(request, secrets)
         try await writing(upload) { _ in try await removePart(of: upload) }
-        return WebResponse(204)
       },
-      Route(
-        .put, path + "/checksum", access: .content, operation: "endUpload",
-        summary: "Completes an upload by verifying its checksum or size.",
-        body: .request(UploadChecksum.self),
-        answers: [
-          (200, "The upload is complete."), (404, "No bytes have been received."),
-          (422, "The checksum does not match. The upload is deleted."),
-        ]
-          + refusals,
-        result: .response(ReceivedFile.self)
-      ) { [self] request in
+      DeliveryService.endUpload.rawRoute { [self] request in
         let upload = try Upload(request, secrets)
         let expected = try UploadChecksum(request: request.json)
         if let node = try await home(of: upload, request) {

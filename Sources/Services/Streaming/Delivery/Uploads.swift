@@ -8,7 +8,7 @@ import Web
 import World
 
 /// A file that was received.
-struct ReceivedFile: Equatable, Sendable {
+public struct ReceivedFile: Equatable, Sendable {
   var sizeBytes: Int64
   /// 64 hexadecimal digits.
   var sha256: String
