@@ -25,7 +25,8 @@ extension Command {
         return CommandResult(rights.json, LicenceText.of(rights.value))
       },
       .remote(
-        licence.addWindow.declaration.command, "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
+        licence.addWindow.declaration.command, "Adds a licence window for countries, plans and a period.",
+        positions: ["VIDEO_ID"],
         options: window,
         notes:
           "A title that never had a window may be played everywhere. Once it has one, it may be played only where a"

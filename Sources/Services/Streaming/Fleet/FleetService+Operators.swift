@@ -11,7 +11,9 @@ extension FleetService {
   private static let noEdge = Problem(404, "no-edge", "No such edge", "marquee edge list shows their names.")
   private static let regionField = RouteField(
     "region", .string, isRequired: false, "Shows only this region.", option: .named("--region", value: "NAME"))
-  private static let requestAnswers = [(202, "Accepted. GET /delivery shows the result."), (409, "There are no edges.")]
+  private static let requestAnswers = [
+    (202, "Accepted. GET /delivery shows the result."), (409, "There are no edges."),
+  ]
 
   public static let listEdges = Operation<NoContent, APIList<EdgeStatus>>(
     .get, "/edges", access: .operations, listener: .admin, name: "edges",

@@ -43,6 +43,7 @@ final class CountingRunner: StatementRunner {
   var rows = 0
   /// Changes a statement on its way.
   var rewrite: (_ cql: String, _ isSerial: Bool) -> String = { cql, _ in cql }
+  var hasQuorum = true
   private let store: EngineRunner
 
   init(_ store: EngineRunner) { self.store = store }
@@ -52,6 +53,9 @@ final class CountingRunner: StatementRunner {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     statements.append(cql)
+    guard hasQuorum || options.consistency == .one else {
+      return completion(.failure(.request(.unavailable(options.consistency, required: 2, alive: 1))))
+    }
     store.run(rewrite(cql, options.consistency == .serial), values, options, for: principal) { result in
       self.rows += (try? result.get())?.count ?? 0
       completion(result)

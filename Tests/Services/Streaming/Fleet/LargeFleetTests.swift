@@ -70,6 +70,19 @@ import World
     #expect(try bed.nodes[2].priority("moves,stays") == ["moves", "origin"])
   }
 
+  @Test func withoutAQuorumSteeringGoesOnAndPlanningWaits() throws {
+    let bed = try Self.bed(edges: ["a"])
+    try bed.operate(.post, "/delivery/plan")
+    for node in bed.nodes {
+      node.store.hasQuorum = false
+      node.store.reset()
+    }
+    try bed.publish("one")
+    try bed.pass(seconds: 5) { bed.report("a", at: 1) }
+    #expect(try bed.nodes[2].priority("a") == ["a", "origin"])
+    #expect(!bed.nodes[0].store.statements.contains { $0.hasPrefix("INSERT INTO marquee.delivery_") })
+  }
+
   @Test func overloadTravelsAtOnceAndOtherLoadsAtAPace() throws {
     let bed = try Self.bed(edges: ["a", "b"])
     func pass(seconds: Int, load: () -> Double) throws {
@@ -212,6 +225,22 @@ import World
     bed.company.pass(seconds: 6)
     #expect(try plan()?.requestMilliseconds == DeliveryRequest(response: request).milliseconds)
     #expect(try plan()?.sites.map(\.name) == ["ber", "bon", "lon"])
+  }
+
+  /// Feature level 3 gave each edge's plan a row of its own.
+  @Test func aPlanForTheWholeFleetIsNotSentAndGivesWayToARegionsPlan() throws {
+    let bed = try Bed { _ in false }
+    let video = try bed.publish("one")
+    try bed.add("a")
+    for name in ["summary", "plan/a", "titles/a"] {
+      try bed.company.cql("INSERT INTO marquee.delivery_versions (scope, name, version) VALUES ('all', '\(name)', 'v')")
+    }
+    bed.company.pass(seconds: 4)
+    let edge = try #require(bed.service.registry.edges["a"]?.record)
+    #expect(bed.service.directory.planVersion(of: edge).isEmpty)
+    try bed.addNode { _ in true }
+    bed.company.pass(seconds: 8)
+    #expect(try bed.videos(plannedFor: "a") == [video])
   }
 
   @Test func aNodesCopyOfThePlansHasABitForEachTitleAndEdge() {
