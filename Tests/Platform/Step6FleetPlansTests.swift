@@ -71,7 +71,7 @@ private final class StoppingRunner: StatementRunner {
     var hasFinished = false
     while !hasFinished {
       try company.cql("DELETE FROM marquee.delivery_versions WHERE scope = 'all'")
-      try company.cql("CREATE TABLE marquee.edge_reports (period BIGINT, name TEXT, PRIMARY KEY ((period), name))")
+      try company.cql("CREATE TABLE IF NOT EXISTS marquee.edge_reports (name TEXT PRIMARY KEY)")
       try store(kept + ["summary", "plan/a", "titles/a"])
       hasFinished = migrate(statements: statements)
       try #require(migrate())
