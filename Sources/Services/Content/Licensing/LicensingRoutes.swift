@@ -98,12 +98,13 @@ extension LicensingService: Service {
         }
       },
       operations.open.perform { request, _ in
-        if try await !self.rights(of: request.videoID).isClosed { try await self.requireKnown(request.videoID) }
+        let wasClosed = try await self.rights(of: request.videoID).isClosed
         guard try await self.open(request.videoID) else {
           throw Problem(
             409, "windows", "The title has licence windows",
             "To open it everywhere, first remove them with marquee licence remove.")
         }
+        if !wasClosed { try await self.requireKnown(request.videoID) }
       },
       operations.takeDown.perform { request, given in
         try await self.requireKnown(request.videoID)
