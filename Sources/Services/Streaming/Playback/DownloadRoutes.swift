@@ -40,7 +40,6 @@ struct DownloadRoutes {
   let decisions: DecisionLog
   let downloads: any DownloadSlots
   let clock: any Clock
-  let featureLevel: () -> FeatureLevel
 
   private func download(_ wish: ManifestRequest, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
@@ -51,14 +50,9 @@ struct DownloadRoutes {
       var download = Download(
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
         videoID: grant.feature.playedID, profileID: client.profile.id)
-      let now = clock.wallMilliseconds
-      let limit = min(now + Download.lifetimeMilliseconds, grant.planEndMilliseconds)
+      let limit = min(clock.wallMilliseconds + Download.lifetimeMilliseconds, grant.planEndMilliseconds)
       download.expiresMilliseconds = grant.permit.end(atLatest: limit)
-      // Older nodes cannot extend a download's URLs, so those must last by themselves.
-      let isChecked = featureLevel().allows(.checkedDownloads)
-      let seconds = min(Download.fetchMilliseconds, download.expiresMilliseconds - now) / 1000
-      let manifest = try writer.manifest(
-        of: grant, wish, id, for: client, lasting: isChecked ? .usual : .seconds(seconds), needsChecks: isChecked)
+      let manifest = try writer.manifest(of: grant, wish, id, for: client)
       let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.limits.maxDownloads)
       return (
         DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds),
@@ -94,7 +88,7 @@ struct DownloadRoutes {
           "Licenses a title to a device for offline viewing, for 30 days or until its licence or the plan ends. The"
           + " media URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
         body: .request(ManifestRequest.self),
-        answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The title can be downloaded.")] + refusals,
         result: .response(DownloadAnswer.self)
       ) { request in
         WebResponse(try await self.download(ManifestRequest(request: request.json), request))
@@ -105,7 +99,7 @@ struct DownloadRoutes {
         summary:
           "Renews a download for up to 30 days. It ends if its profile may no longer play it in the account's country.",
         body: .request(DownloadRenewal.self),
-        answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The download was renewed.")] + refusals,
         result: .response(DownloadAnswer.self)
       ) { request in
         guard let id = UUID(request.parameters["download_id"] ?? "") else {

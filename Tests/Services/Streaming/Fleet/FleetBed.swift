@@ -43,6 +43,7 @@ final class CountingRunner: StatementRunner {
   var rows = 0
   /// Changes a statement on its way.
   var rewrite: (_ cql: String, _ isSerial: Bool) -> String = { cql, _ in cql }
+  var hasQuorum = true
   private let store: EngineRunner
 
   init(_ store: EngineRunner) { self.store = store }
@@ -52,6 +53,9 @@ final class CountingRunner: StatementRunner {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     statements.append(cql)
+    guard hasQuorum || options.consistency == .one else {
+      return completion(.failure(.request(.unavailable(options.consistency, required: 2, alive: 1))))
+    }
     store.run(rewrite(cql, options.consistency == .serial), values, options, for: principal) { result in
       self.rows += (try? result.get())?.count ?? 0
       completion(result)
@@ -78,21 +82,17 @@ struct FleetNode {
 }
 
 final class Bed {
-  static let levels = [FeatureLevel.three, .four]
-
   let company: Company
   let outside: Outside
   var keys: [String: EdgeKey] = [:]
   private(set) var nodes: [FleetNode] = []
-  var level: FeatureLevel { didSet { for node in nodes { node.host.featureLevel = level } } }
   var service: FleetService { nodes[0].service }
   var site: Site { nodes[0].site }
 
   /// - Parameter owns: which partitions are the first node's.
-  init(level: FeatureLevel = .newest, owns: @escaping (String) -> Bool = { _ in true }) throws {
+  init(owns: @escaping (String) -> Bool = { _ in true }) throws {
     company = try Company()
     outside = Outside(clock: company.loop.world.clock)
-    self.level = level
     try addNode(owns: owns)
   }
 
@@ -103,7 +103,6 @@ final class Bed {
     let store = CountingRunner(EngineRunner(engine: company.bed.engine))
     let host = TestHost(company.loop, store: store)
     host.hostID = Company.id(nodes.count)
-    host.featureLevel = level
     let others = OtherNodes(world: world, directory: outside, localHostID: "a", bearerTokens: nil)
     let service = FleetService(
       host: host, addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), streams: outside,
@@ -143,7 +142,7 @@ final class Bed {
     var report = EdgeReport.blank
     change(&report)
     let service = nodes[node].service
-    if let edge = service.registry.edges[name] { service.health.take(report, of: edge) }
+    if let edge = service.registry.edges[name] { service.health.checkIns.take(report, of: edge) }
   }
 
   /// - Parameter each: runs at the start of every second.
