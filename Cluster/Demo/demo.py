@@ -689,7 +689,7 @@ class Demo:
             site = f"http://{address(node)}:8080"
             files = re.findall('(?:href|src)="(/assets/.*?)"', request("GET", site + "/")[2].decode())
             answers = [request("GET", site + file, headers={"Accept-Encoding": "gzip"}) for file in set(files)]
-            expect(len(answers) > 10 and all(status == 200 for status, _, _ in answers), f"node {node} lacks some of {files}")
+            expect(any(file.endswith("/app.js") for file in files) and all(status == 200 for status, _, _ in answers), f"node {node} lacks some of {files}")
         self.say(f"{len(answers)} files, {sum(len(body) for _, _, body in answers) // 1024} KiB compressed")
         status, headers, text = request("POST", f"{site}/api/v1/browser/accounts", GUEST | {"name": "Grace", "country": "GB"}, headers={"Origin": site})
         expect(status == 200 and "HttpOnly" in headers["Set-Cookie"], f"a browser that signs up is answered {status}: {text}")

@@ -121,7 +121,7 @@ def test_the_desk_brands_the_app_also_offline_and_on_a_television(directory: Pat
         sets_the_identity(device, directory)
         publishes_texts(device, directory)
         signs_up_in_french(device)
-        device.run("import(document.querySelector('link[href$=\"/app-cache.js\"]').href).then(one => one.cacheApp())")
+        device.run("import(app.src).then(({appCache}) => appCache.cacheApp())")
         device.run("navigator.serviceWorker.ready.then(() => true)")
         device.devtools("Network.clearBrowserCache")
         cluster.down()

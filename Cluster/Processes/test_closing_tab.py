@@ -11,7 +11,7 @@ from pages import BUNNY, plays, publish, sign_up, video
 from titles import WORKERS
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
-TOKEN = 'import(new URL("frame/session.js", app.src)).then(({session}) => session.token)'
+TOKEN = "import(app.src).then(({session: {session}}) => session.token)"
 TOKEN_SECONDS = 300
 
 

@@ -13,7 +13,7 @@ from titles import WORKERS
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 SCREENSHOTS = ROOT / ".build" / "screenshots"
 POSITION = video("video.currentTime")
-USED_SLOTS = """import(new URL("frame/api.js", app.src)).then(({ask}) => ask("GET", "/downloads"))
+USED_SLOTS = """import(app.src).then(({api}) => api.ask("GET", "/downloads"))
   .then(({downloads}) => downloads.map(one => one.video_id.slice(-1)).sort().join(""))"""
 
 

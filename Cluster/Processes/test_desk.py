@@ -374,7 +374,7 @@ def survives_failures(desk, cluster, other):
     cluster.start(1)
     # A new password ends the session at its next renewal.
     cluster.hire("cleo", "content", PASSWORD)
-    desk.run("import(document.querySelector('[href$=\"staff/api.js\"]').href).then(api => api.session.renewAt = 0)")
+    desk.run("import(document.querySelector('script').src).then(desk => desk.session.renewAt = 0)")
     desk.sees("Your session has ended")
     desk.open(f"{SITE}/desk/title?id=m")
     sign_in(desk, "cleo")

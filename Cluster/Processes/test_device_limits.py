@@ -47,7 +47,7 @@ addEventListener("error", ({target}) => {
   if (target instanceof HTMLVideoElement) Object.assign(window, {failedAt: target.currentTime, failedURL: target.src})
 }, true)"""
 # The player's choice on an SDR screen, by the browser's real support for each codec.
-TEN_BIT_CHOICE = """import(document.querySelector('link[href$="/tracks.js"]').href).then(async ({readTracks}) => {
+TEN_BIT_CHOICE = """import(app.src).then(async ({tracks: {readTracks}}) => {
   const ask = navigator.mediaCapabilities.decodingInfo.bind(navigator.mediaCapabilities)
   navigator.mediaCapabilities.decodingInfo = async wanted => ({powerEfficient: (await ask(wanted)).supported})
   const sets = ["avc1.64001f", "av01.0.05M.10"].map(codec => `<AdaptationSet contentType="video" mimeType="video/mp4">

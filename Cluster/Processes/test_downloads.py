@@ -215,7 +215,7 @@ class Balancer(BaseHTTPRequestHandler):
         server = self.server
         release = next(server.turns.setdefault(self.path, itertools.cycle(server.releases)))
         path = self.path.replace(f"/assets/{release}_", "/assets/")
-        is_lost = release == "down" or (release == "broken" and path.endswith("watch.js"))
+        is_lost = release == "down" or (release == "broken" and path.endswith("support.js"))
         status, headers, body = (502, {}, b"") if is_lost else request("GET", SITE + path)
         if path in self.DOCUMENTS:
             body = body.replace(b"/assets/", f"/assets/{release}_".encode())

@@ -11,7 +11,7 @@ import pytest
 import library
 import viewers
 from browser import browser
-from cluster import ROOT, TOOLS, address, expect, request
+from cluster import ROOT, TOOLS, address, expect, load_schemas, request
 from peer_software import PEERS
 from pages import BUNNY, PASSWORD, SITE, TRAILER, plays, publish, served, sign_in, sign_up, video
 from titles import WORKERS, beeps, ffmpeg
@@ -53,6 +53,17 @@ def rides(directory):
 def has_no_faults(*devices):
     for device in devices:
         expect(not device.run("seen.faults"), device.run("seen.faults"))
+
+
+def test_the_sign_in_page_makes_few_requests(directory):
+    with harness.running_cluster(directory), browser() as device:
+        load_schemas()
+        device.open(f"{SITE}/sign-in")
+        device.find("heading", "Sign in")
+        urls = device.run("performance.getEntries().map(one => one.name).filter(name => name.startsWith('http'))")
+        assert sorted(url.rpartition("/")[2] for url in urls if url.endswith(".js")) == ["app.js", "support.js"]
+        assert len(urls) <= 10, urls
+        has_no_faults(device)
 
 
 @pytest.mark.slow
@@ -436,7 +447,9 @@ def goes_offline(device):
 
 
 def module(name):
-    return f"import(document.querySelector('link[href$=\"/{name}.js\"]').href)"
+    """One of Site/exports.js, by its file's name."""
+    exported = re.sub("-(.)", lambda found: found[1].upper(), name)
+    return f"import(app.src).then(all => all.{exported})"
 
 
 def words_for_each_problem(device):

@@ -9,10 +9,6 @@ from cluster import ROOT, address, expect, load_schemas, request
 SITE = f"http://{address(1)}:8080"
 
 
-def without_comments(script):
-    return re.sub(rb"(?m)^ *(// .*|/\*\*(?s:.*?)\*/)", lambda found: b"\n" * found[0].count(b"\n"), script)
-
-
 def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(directory):
     def ask(method, path, cookie="", body=None, origin=SITE):
         return request(method, f"{SITE}/api/v1/browser/{path}", body, headers={"Origin": origin, "Cookie": f"a=b; {cookie}"})
@@ -22,11 +18,13 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         _, headers, page = request("GET", SITE + "/")
         expect("default-src 'none'" in headers["Content-Security-Policy"] and "unsafe" not in headers["Content-Security-Policy"], headers)
         folder = re.search('href="(/assets/.*?)/', page.decode())[1]
-        for file in (ROOT / "Sources" / "UI" / "Site").rglob("*.*"):
-            if file.suffix not in (".html", ".md"):
-                status, headers, packed = request("GET", f"{SITE}{folder}/{file.relative_to(ROOT / 'Sources' / 'UI' / 'Site')}", headers={"Accept-Encoding": "br, gzip"})
-                served = without_comments(file.read_bytes()) if file.suffix == ".js" else file.read_bytes()
-                expect(status == 200 and gzip.decompress(packed) == served and "immutable" in headers["Cache-Control"], f"{file}: {status}")
+        embedded = ROOT / "Sources" / "Libraries" / "Embedded" / "CSite"
+        for path in re.findall('#embed "(.*)"', (embedded / "files.c").read_text()):
+            if not path.endswith((".html", ".txt")):
+                url = f"{SITE}{folder}/{re.split('/[Ss]ite/', path)[1]}"
+                status, headers, packed = request("GET", url, headers={"Accept-Encoding": "br, gzip"})
+                expect(status == 200 and gzip.decompress(packed) == (embedded / path).read_bytes(), f"{path}: {status}")
+                expect("immutable" in headers["Cache-Control"], headers)
         for path in re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M):
             expect(request("GET", SITE + re.sub("(?<=.)/$", "/film", path))[::2] == (200, page), f"{path} is no page")
         lost = [request("GET", f"{SITE}/nowhere", headers={"Accept": kind}) for kind in ("text/html", "*/*")]

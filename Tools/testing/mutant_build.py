@@ -91,6 +91,7 @@ def swift_build(product: Path, modules: str, *options: str) -> None:
 
 def build(mutants: list[Mutant]) -> None:
     update_copy()
+    subprocess.run(["bash", COPY / "Tools" / "embed-site"], check=True)
     if tested := sorted({mutant.module or module_of(mutant.file) for mutant in mutants if mutant.test}):
         swift_build(UNIT_TESTS, ",".join(tested), "--build-tests")
     if not all(mutant.test for mutant in mutants):

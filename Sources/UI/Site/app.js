@@ -1,5 +1,5 @@
 // The list of pages. A page is a function from its address to its elements; `needs` says who may see it.
-// The server reads its routes from these lines too (Pages/SiteFiles.swift).
+// The server reads its routes from these lines too (Tools/embed-site).
 import "./frame/polyfills.js"
 import {start, startArticle} from "./frame/router.js"
 import {keepInSync} from "./offline/sync.js"
@@ -16,6 +16,8 @@ import {membership} from "./pages/membership.js"
 import {profiles} from "./pages/profiles.js"
 import {title} from "./pages/title.js"
 import {watch} from "./pages/watch.js"
+
+export * from "./exports.js"
 
 const PAGES = {
   "/": {show: home, needs: "profile", skeleton: "rows"},

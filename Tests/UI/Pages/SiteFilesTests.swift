@@ -12,8 +12,7 @@ import Testing
   }
 
   @Test func theServiceWorkerListsThePagesAndIsTheSameInTwoVersions() {
-    let pages = "  \"/\": {},\n  \"/watch/\": {},\n"
-    let versions = ["1", "2"].map { site(["service-worker.js": "{pages}", "app.js": pages + $0]) }
+    let versions = ["1", "2"].map { site(["service-worker.js": "{pages}", "pages.txt": "/\n/watch/\n", "app.js": $0]) }
     #expect(versions.map(\.serviceWorker) == ["/ /watch", "/ /watch"])
   }
 
@@ -37,18 +36,18 @@ import Testing
   }
 
   @Test func aChangeOfAnyFileIsAnotherAddress() {
-    let versions = ["1", "2"].map { site(["index.html": "{preloads}", "app.js": $0]) }
+    let versions = ["1", "2"].map { site(["index.html": "{assets}/app.js", "app.js": $0]) }
     #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/app.js"))
   }
 
-  @Test func commentLinesAreNotServed() {
-    let served = site(["app.js": "// Why.\n  // How.\nopen(\"https://a\")\n"]).files["app.js"]?.bytes
-    #expect(served == Array("\n\nopen(\"https://a\")\n".utf8))
-  }
-
-  @Test func typeAnnotationsAreNotServed() {
-    let served = site(["app.js": "/**\n * @param {A} a\n */\n/** @type {B} */ (b).c(2\n  * 3)"]).files["app.js"]?.bytes
-    #expect(served == Array("\n\n\n (b).c(2\n  * 3)".utf8))
+  @Test func eachAppIsOneScriptWithoutImports() throws {
+    let site = SiteFiles.embedded
+    let apps = ["app.js": site.shell, "desk/app.js": site.deskShell, "console/app.js": site.consoleShell]
+    for (script, document) in apps {
+      let named = document.matches(of: /"\/assets\/\w+\/(.*?)"/).map { String($0.1) }
+      #expect(named.count <= 6 && named.contains(script) && named.allSatisfy { texts[$0] != nil }, "\(named)")
+      #expect(try !#require(texts[script]).contains(/(from|import) ?"\.\.?\//))
+    }
   }
 
   @Test func allFilesTogetherAreSmall() {
@@ -61,6 +60,13 @@ import Testing
         let folder = match.1 == "." ? path.split(separator: "/").dropLast().map { $0 + "/" }.joined() : ""
         #expect(texts[folder + match.2] != nil, "\(path) imports \(match.2)")
       }
+    }
+  }
+
+  private func scripts() throws -> [String] {
+    let site = FileManager.default.currentDirectoryPath + "/Sources/UI/Site/"
+    return try FileManager.default.subpathsOfDirectory(atPath: site).filter { $0.hasSuffix(".js") }.map {
+      try String(contentsOfFile: site + $0, encoding: .utf8)
     }
   }
 
@@ -80,7 +86,7 @@ import Testing
   @Test func noTextNamesTheProduct() { #expect(texts["frame/german.js"]?.contains("Marquee") == false) }
 
   @Test func everyTextHasItsGermanWithTheSameValues() throws {
-    let used = Set(texts.values.flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) }).union(try serverTexts())
+    let used = Set(try scripts().flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) }).union(try serverTexts())
     let table = try #require(texts["frame/german.js"]).matches(of: /"(.*)": "(.*)",/)
     #expect(used.symmetricDifference(table.map(\.1)) == [] && used.count > 200)
     #expect(BuiltInTexts.english.count == table.count, "a text is listed twice, or the server cannot read its line")

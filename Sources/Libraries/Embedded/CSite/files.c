@@ -2,678 +2,98 @@
 #include "csite.h"
 
 static const unsigned char app_js[] = {
-#embed "../../../UI/Site/app.js"
+#embed "../../../../.build/site/app.js"
 };
 static const unsigned char app_webmanifest[] = {
-#embed "../../../UI/Site/app.webmanifest"
-};
-static const unsigned char console_actions_js[] = {
-#embed "../../../UI/Site/console/actions.js"
+#embed "../../../../Sources/UI/Site/app.webmanifest"
 };
 static const unsigned char console_app_js[] = {
-#embed "../../../UI/Site/console/app.js"
-};
-static const unsigned char console_charts_js[] = {
-#embed "../../../UI/Site/console/charts.js"
+#embed "../../../../.build/site/console/app.js"
 };
 static const unsigned char console_console_css[] = {
-#embed "../../../UI/Site/console/console.css"
-};
-static const unsigned char console_edges_js[] = {
-#embed "../../../UI/Site/console/edges.js"
-};
-static const unsigned char console_figures_js[] = {
-#embed "../../../UI/Site/console/figures.js"
+#embed "../../../../Sources/UI/Site/console/console.css"
 };
 static const unsigned char console_index_html[] = {
-#embed "../../../UI/Site/console/index.html"
-};
-static const unsigned char console_machines_js[] = {
-#embed "../../../UI/Site/console/machines.js"
-};
-static const unsigned char console_nodes_js[] = {
-#embed "../../../UI/Site/console/nodes.js"
-};
-static const unsigned char console_now_js[] = {
-#embed "../../../UI/Site/console/now.js"
-};
-static const unsigned char console_requests_js[] = {
-#embed "../../../UI/Site/console/requests.js"
-};
-static const unsigned char console_viewing_js[] = {
-#embed "../../../UI/Site/console/viewing.js"
-};
-static const unsigned char console_warnings_js[] = {
-#embed "../../../UI/Site/console/warnings.js"
-};
-static const unsigned char console_work_js[] = {
-#embed "../../../UI/Site/console/work.js"
-};
-static const unsigned char desk_amounts_js[] = {
-#embed "../../../UI/Site/desk/amounts.js"
+#embed "../../../../Sources/UI/Site/console/index.html"
 };
 static const unsigned char desk_app_js[] = {
-#embed "../../../UI/Site/desk/app.js"
-};
-static const unsigned char desk_bar_chart_js[] = {
-#embed "../../../UI/Site/desk/bar-chart.js"
-};
-static const unsigned char desk_billing_js[] = {
-#embed "../../../UI/Site/desk/billing.js"
-};
-static const unsigned char desk_collections_js[] = {
-#embed "../../../UI/Site/desk/collections.js"
-};
-static const unsigned char desk_customer_import_js[] = {
-#embed "../../../UI/Site/desk/customer-import.js"
-};
-static const unsigned char desk_customers_js[] = {
-#embed "../../../UI/Site/desk/customers.js"
-};
-static const unsigned char desk_deletion_js[] = {
-#embed "../../../UI/Site/desk/deletion.js"
+#embed "../../../../.build/site/desk/app.js"
 };
 static const unsigned char desk_desk_css[] = {
-#embed "../../../UI/Site/desk/desk.css"
-};
-static const unsigned char desk_differences_js[] = {
-#embed "../../../UI/Site/desk/differences.js"
-};
-static const unsigned char desk_draft_js[] = {
-#embed "../../../UI/Site/desk/draft.js"
-};
-static const unsigned char desk_drop_js[] = {
-#embed "../../../UI/Site/desk/drop.js"
-};
-static const unsigned char desk_encode_js[] = {
-#embed "../../../UI/Site/desk/encode.js"
-};
-static const unsigned char desk_fields_js[] = {
-#embed "../../../UI/Site/desk/fields.js"
-};
-static const unsigned char desk_identity_js[] = {
-#embed "../../../UI/Site/desk/identity.js"
-};
-static const unsigned char desk_import_renewals_js[] = {
-#embed "../../../UI/Site/desk/import-renewals.js"
-};
-static const unsigned char desk_import_js[] = {
-#embed "../../../UI/Site/desk/import.js"
-};
-static const unsigned char desk_inbox_js[] = {
-#embed "../../../UI/Site/desk/inbox.js"
+#embed "../../../../Sources/UI/Site/desk/desk.css"
 };
 static const unsigned char desk_index_html[] = {
-#embed "../../../UI/Site/desk/index.html"
-};
-static const unsigned char desk_languages_js[] = {
-#embed "../../../UI/Site/desk/languages.js"
+#embed "../../../../Sources/UI/Site/desk/index.html"
 };
 static const unsigned char desk_launch_css[] = {
-#embed "../../../UI/Site/desk/launch.css"
-};
-static const unsigned char desk_launch_js[] = {
-#embed "../../../UI/Site/desk/launch.js"
-};
-static const unsigned char desk_legal_js[] = {
-#embed "../../../UI/Site/desk/legal.js"
-};
-static const unsigned char desk_licences_js[] = {
-#embed "../../../UI/Site/desk/licences.js"
-};
-static const unsigned char desk_markers_js[] = {
-#embed "../../../UI/Site/desk/markers.js"
-};
-static const unsigned char desk_media_js[] = {
-#embed "../../../UI/Site/desk/media.js"
-};
-static const unsigned char desk_parts_js[] = {
-#embed "../../../UI/Site/desk/parts.js"
-};
-static const unsigned char desk_plan_forms_js[] = {
-#embed "../../../UI/Site/desk/plan-forms.js"
-};
-static const unsigned char desk_plans_js[] = {
-#embed "../../../UI/Site/desk/plans.js"
-};
-static const unsigned char desk_preview_js[] = {
-#embed "../../../UI/Site/desk/preview.js"
-};
-static const unsigned char desk_price_book_js[] = {
-#embed "../../../UI/Site/desk/price-book.js"
-};
-static const unsigned char desk_promotions_js[] = {
-#embed "../../../UI/Site/desk/promotions.js"
-};
-static const unsigned char desk_recipe_js[] = {
-#embed "../../../UI/Site/desk/recipe.js"
-};
-static const unsigned char desk_refund_js[] = {
-#embed "../../../UI/Site/desk/refund.js"
-};
-static const unsigned char desk_release_js[] = {
-#embed "../../../UI/Site/desk/release.js"
-};
-static const unsigned char desk_report_parts_js[] = {
-#embed "../../../UI/Site/desk/report-parts.js"
-};
-static const unsigned char desk_reports_js[] = {
-#embed "../../../UI/Site/desk/reports.js"
-};
-static const unsigned char desk_schedule_js[] = {
-#embed "../../../UI/Site/desk/schedule.js"
-};
-static const unsigned char desk_season_js[] = {
-#embed "../../../UI/Site/desk/season.js"
-};
-static const unsigned char desk_storefront_js[] = {
-#embed "../../../UI/Site/desk/storefront.js"
-};
-static const unsigned char desk_subscriber_report_js[] = {
-#embed "../../../UI/Site/desk/subscriber-report.js"
-};
-static const unsigned char desk_subscription_js[] = {
-#embed "../../../UI/Site/desk/subscription.js"
-};
-static const unsigned char desk_support_js[] = {
-#embed "../../../UI/Site/desk/support.js"
-};
-static const unsigned char desk_take_down_js[] = {
-#embed "../../../UI/Site/desk/take-down.js"
-};
-static const unsigned char desk_title_picker_js[] = {
-#embed "../../../UI/Site/desk/title-picker.js"
-};
-static const unsigned char desk_title_js[] = {
-#embed "../../../UI/Site/desk/title.js"
-};
-static const unsigned char desk_titles_js[] = {
-#embed "../../../UI/Site/desk/titles.js"
-};
-static const unsigned char desk_tracks_js[] = {
-#embed "../../../UI/Site/desk/tracks.js"
-};
-static const unsigned char desk_transfer_js[] = {
-#embed "../../../UI/Site/desk/transfer.js"
-};
-static const unsigned char desk_upload_js[] = {
-#embed "../../../UI/Site/desk/upload.js"
-};
-static const unsigned char desk_viewing_report_js[] = {
-#embed "../../../UI/Site/desk/viewing-report.js"
-};
-static const unsigned char frame_api_js[] = {
-#embed "../../../UI/Site/frame/api.js"
-};
-static const unsigned char frame_avatars_js[] = {
-#embed "../../../UI/Site/frame/avatars.js"
-};
-static const unsigned char frame_brand_js[] = {
-#embed "../../../UI/Site/frame/brand.js"
-};
-static const unsigned char frame_cards_js[] = {
-#embed "../../../UI/Site/frame/cards.js"
-};
-static const unsigned char frame_dom_js[] = {
-#embed "../../../UI/Site/frame/dom.js"
-};
-static const unsigned char frame_focus_memory_js[] = {
-#embed "../../../UI/Site/frame/focus-memory.js"
-};
-static const unsigned char frame_focus_js[] = {
-#embed "../../../UI/Site/frame/focus.js"
-};
-static const unsigned char frame_forms_js[] = {
-#embed "../../../UI/Site/frame/forms.js"
+#embed "../../../../Sources/UI/Site/desk/launch.css"
 };
 static const unsigned char frame_german_js[] = {
-#embed "../../../UI/Site/frame/german.js"
-};
-static const unsigned char frame_header_js[] = {
-#embed "../../../UI/Site/frame/header.js"
-};
-static const unsigned char frame_legal_js[] = {
-#embed "../../../UI/Site/frame/legal.js"
-};
-static const unsigned char frame_net_js[] = {
-#embed "../../../UI/Site/frame/net.js"
-};
-static const unsigned char frame_notice_js[] = {
-#embed "../../../UI/Site/frame/notice.js"
-};
-static const unsigned char frame_peek_js[] = {
-#embed "../../../UI/Site/frame/peek.js"
-};
-static const unsigned char frame_polyfills_js[] = {
-#embed "../../../UI/Site/frame/polyfills.js"
-};
-static const unsigned char frame_problems_js[] = {
-#embed "../../../UI/Site/frame/problems.js"
-};
-static const unsigned char frame_profile_lock_js[] = {
-#embed "../../../UI/Site/frame/profile-lock.js"
-};
-static const unsigned char frame_retry_js[] = {
-#embed "../../../UI/Site/frame/retry.js"
-};
-static const unsigned char frame_router_js[] = {
-#embed "../../../UI/Site/frame/router.js"
-};
-static const unsigned char frame_session_js[] = {
-#embed "../../../UI/Site/frame/session.js"
-};
-static const unsigned char frame_texts_js[] = {
-#embed "../../../UI/Site/frame/texts.js"
-};
-static const unsigned char frame_uuid_js[] = {
-#embed "../../../UI/Site/frame/uuid.js"
+#embed "../../../../Sources/UI/Site/frame/german.js"
 };
 static const unsigned char icon_192_png[] = {
-#embed "../../../UI/Site/icon-192.png"
+#embed "../../../../Sources/UI/Site/icon-192.png"
 };
 static const unsigned char icon_512_png[] = {
-#embed "../../../UI/Site/icon-512.png"
+#embed "../../../../Sources/UI/Site/icon-512.png"
 };
 static const unsigned char icon_svg[] = {
-#embed "../../../UI/Site/icon.svg"
+#embed "../../../../Sources/UI/Site/icon.svg"
 };
 static const unsigned char index_html[] = {
-#embed "../../../UI/Site/index.html"
+#embed "../../../../Sources/UI/Site/index.html"
 };
-static const unsigned char offline_app_cache_js[] = {
-#embed "../../../UI/Site/offline/app-cache.js"
-};
-static const unsigned char offline_evictions_js[] = {
-#embed "../../../UI/Site/offline/evictions.js"
-};
-static const unsigned char offline_licences_js[] = {
-#embed "../../../UI/Site/offline/licences.js"
-};
-static const unsigned char offline_outbox_js[] = {
-#embed "../../../UI/Site/offline/outbox.js"
-};
-static const unsigned char offline_queue_js[] = {
-#embed "../../../UI/Site/offline/queue.js"
-};
-static const unsigned char offline_storage_js[] = {
-#embed "../../../UI/Site/offline/storage.js"
-};
-static const unsigned char offline_stored_playback_js[] = {
-#embed "../../../UI/Site/offline/stored-playback.js"
-};
-static const unsigned char offline_sync_js[] = {
-#embed "../../../UI/Site/offline/sync.js"
-};
-static const unsigned char offline_transfer_js[] = {
-#embed "../../../UI/Site/offline/transfer.js"
-};
-static const unsigned char offline_viewing_js[] = {
-#embed "../../../UI/Site/offline/viewing.js"
-};
-static const unsigned char pages_account_js[] = {
-#embed "../../../UI/Site/pages/account.js"
-};
-static const unsigned char pages_billboard_js[] = {
-#embed "../../../UI/Site/pages/billboard.js"
-};
-static const unsigned char pages_billing_js[] = {
-#embed "../../../UI/Site/pages/billing.js"
-};
-static const unsigned char pages_browse_js[] = {
-#embed "../../../UI/Site/pages/browse.js"
-};
-static const unsigned char pages_cancel_js[] = {
-#embed "../../../UI/Site/pages/cancel.js"
-};
-static const unsigned char pages_checkout_js[] = {
-#embed "../../../UI/Site/pages/checkout.js"
-};
-static const unsigned char pages_device_code_js[] = {
-#embed "../../../UI/Site/pages/device-code.js"
-};
-static const unsigned char pages_door_js[] = {
-#embed "../../../UI/Site/pages/door.js"
-};
-static const unsigned char pages_download_button_js[] = {
-#embed "../../../UI/Site/pages/download-button.js"
-};
-static const unsigned char pages_download_season_js[] = {
-#embed "../../../UI/Site/pages/download-season.js"
-};
-static const unsigned char pages_downloads_evicted_js[] = {
-#embed "../../../UI/Site/pages/downloads-evicted.js"
-};
-static const unsigned char pages_downloads_js[] = {
-#embed "../../../UI/Site/pages/downloads.js"
-};
-static const unsigned char pages_email_change_js[] = {
-#embed "../../../UI/Site/pages/email-change.js"
-};
-static const unsigned char pages_email_confirmation_js[] = {
-#embed "../../../UI/Site/pages/email-confirmation.js"
-};
-static const unsigned char pages_episodes_js[] = {
-#embed "../../../UI/Site/pages/episodes.js"
-};
-static const unsigned char pages_home_js[] = {
-#embed "../../../UI/Site/pages/home.js"
-};
-static const unsigned char pages_invoice_details_js[] = {
-#embed "../../../UI/Site/pages/invoice-details.js"
-};
-static const unsigned char pages_lists_js[] = {
-#embed "../../../UI/Site/pages/lists.js"
-};
-static const unsigned char pages_membership_js[] = {
-#embed "../../../UI/Site/pages/membership.js"
-};
-static const unsigned char pages_profiles_js[] = {
-#embed "../../../UI/Site/pages/profiles.js"
-};
-static const unsigned char pages_title_js[] = {
-#embed "../../../UI/Site/pages/title.js"
-};
-static const unsigned char pages_watch_js[] = {
-#embed "../../../UI/Site/pages/watch.js"
-};
-static const unsigned char pages_withdrawal_js[] = {
-#embed "../../../UI/Site/pages/withdrawal.js"
-};
-static const unsigned char player_abr_js[] = {
-#embed "../../../UI/Site/player/abr.js"
-};
-static const unsigned char player_casting_js[] = {
-#embed "../../../UI/Site/player/casting.js"
-};
-static const unsigned char player_codec_fallback_js[] = {
-#embed "../../../UI/Site/player/codec-fallback.js"
-};
-static const unsigned char player_controls_js[] = {
-#embed "../../../UI/Site/player/controls.js"
-};
-static const unsigned char player_cue_layout_js[] = {
-#embed "../../../UI/Site/player/cue-layout.js"
-};
-static const unsigned char player_encryption_schemes_js[] = {
-#embed "../../../UI/Site/player/encryption-schemes.js"
-};
-static const unsigned char player_engine_js[] = {
-#embed "../../../UI/Site/player/engine.js"
-};
-static const unsigned char player_feed_js[] = {
-#embed "../../../UI/Site/player/feed.js"
-};
-static const unsigned char player_fullscreen_js[] = {
-#embed "../../../UI/Site/player/fullscreen.js"
-};
-static const unsigned char player_gestures_js[] = {
-#embed "../../../UI/Site/player/gestures.js"
-};
-static const unsigned char player_keys_js[] = {
-#embed "../../../UI/Site/player/keys.js"
-};
-static const unsigned char player_link_js[] = {
-#embed "../../../UI/Site/player/link.js"
-};
-static const unsigned char player_menus_js[] = {
-#embed "../../../UI/Site/player/menus.js"
-};
-static const unsigned char player_native_engine_js[] = {
-#embed "../../../UI/Site/player/native-engine.js"
-};
-static const unsigned char player_playback_js[] = {
-#embed "../../../UI/Site/player/playback.js"
-};
-static const unsigned char player_preferences_js[] = {
-#embed "../../../UI/Site/player/preferences.js"
-};
-static const unsigned char player_prompts_js[] = {
-#embed "../../../UI/Site/player/prompts.js"
-};
-static const unsigned char player_seeker_js[] = {
-#embed "../../../UI/Site/player/seeker.js"
-};
-static const unsigned char player_shortcuts_js[] = {
-#embed "../../../UI/Site/player/shortcuts.js"
-};
-static const unsigned char player_sitting_js[] = {
-#embed "../../../UI/Site/player/sitting.js"
-};
-static const unsigned char player_subtitles_js[] = {
-#embed "../../../UI/Site/player/subtitles.js"
-};
-static const unsigned char player_thumbnails_js[] = {
-#embed "../../../UI/Site/player/thumbnails.js"
-};
-static const unsigned char player_track_choice_js[] = {
-#embed "../../../UI/Site/player/track-choice.js"
-};
-static const unsigned char player_tracks_js[] = {
-#embed "../../../UI/Site/player/tracks.js"
-};
-static const unsigned char player_trailer_js[] = {
-#embed "../../../UI/Site/player/trailer.js"
+static const unsigned char pages_txt[] = {
+#embed "../../../../.build/site/pages.txt"
 };
 static const unsigned char returning_js[] = {
-#embed "../../../UI/Site/returning.js"
+#embed "../../../../Sources/UI/Site/returning.js"
 };
 static const unsigned char service_worker_js[] = {
-#embed "../../../UI/Site/service-worker.js"
-};
-static const unsigned char staff_api_js[] = {
-#embed "../../../UI/Site/staff/api.js"
-};
-static const unsigned char staff_format_js[] = {
-#embed "../../../UI/Site/staff/format.js"
-};
-static const unsigned char staff_frame_js[] = {
-#embed "../../../UI/Site/staff/frame.js"
-};
-static const unsigned char staff_live_js[] = {
-#embed "../../../UI/Site/staff/live.js"
-};
-static const unsigned char staff_parts_js[] = {
-#embed "../../../UI/Site/staff/parts.js"
+#embed "../../../../Sources/UI/Site/service-worker.js"
 };
 static const unsigned char staff_staff_css[] = {
-#embed "../../../UI/Site/staff/staff.css"
-};
-static const unsigned char staff_totp_js[] = {
-#embed "../../../UI/Site/staff/totp.js"
+#embed "../../../../Sources/UI/Site/staff/staff.css"
 };
 static const unsigned char storefront_storefront_css[] = {
-#embed "../../../UI/Site/storefront/storefront.css"
+#embed "../../../../Sources/UI/Site/storefront/storefront.css"
 };
 static const unsigned char storefront_visit_js[] = {
-#embed "../../../UI/Site/storefront/visit.js"
+#embed "../../../../Sources/UI/Site/storefront/visit.js"
 };
 static const unsigned char style_css[] = {
-#embed "../../../UI/Site/style.css"
+#embed "../../../../Sources/UI/Site/style.css"
 };
 static const unsigned char support_js[] = {
-#embed "../../../UI/Site/support.js"
-};
-static const unsigned char tv_keyboard_js[] = {
-#embed "../../../UI/Site/tv/keyboard.js"
-};
-static const unsigned char tv_layout_js[] = {
-#embed "../../../UI/Site/tv/layout.js"
-};
-static const unsigned char tv_remote_js[] = {
-#embed "../../../UI/Site/tv/remote.js"
+#embed "../../../../Sources/UI/Site/support.js"
 };
 static const unsigned char tv_tv_css[] = {
-#embed "../../../UI/Site/tv/tv.css"
+#embed "../../../../Sources/UI/Site/tv/tv.css"
 };
 
 static const csite_file files[] = {
   {"app.js", app_js, sizeof app_js},
   {"app.webmanifest", app_webmanifest, sizeof app_webmanifest},
-  {"console/actions.js", console_actions_js, sizeof console_actions_js},
   {"console/app.js", console_app_js, sizeof console_app_js},
-  {"console/charts.js", console_charts_js, sizeof console_charts_js},
   {"console/console.css", console_console_css, sizeof console_console_css},
-  {"console/edges.js", console_edges_js, sizeof console_edges_js},
-  {"console/figures.js", console_figures_js, sizeof console_figures_js},
   {"console/index.html", console_index_html, sizeof console_index_html},
-  {"console/machines.js", console_machines_js, sizeof console_machines_js},
-  {"console/nodes.js", console_nodes_js, sizeof console_nodes_js},
-  {"console/now.js", console_now_js, sizeof console_now_js},
-  {"console/requests.js", console_requests_js, sizeof console_requests_js},
-  {"console/viewing.js", console_viewing_js, sizeof console_viewing_js},
-  {"console/warnings.js", console_warnings_js, sizeof console_warnings_js},
-  {"console/work.js", console_work_js, sizeof console_work_js},
-  {"desk/amounts.js", desk_amounts_js, sizeof desk_amounts_js},
   {"desk/app.js", desk_app_js, sizeof desk_app_js},
-  {"desk/bar-chart.js", desk_bar_chart_js, sizeof desk_bar_chart_js},
-  {"desk/billing.js", desk_billing_js, sizeof desk_billing_js},
-  {"desk/collections.js", desk_collections_js, sizeof desk_collections_js},
-  {"desk/customer-import.js", desk_customer_import_js, sizeof desk_customer_import_js},
-  {"desk/customers.js", desk_customers_js, sizeof desk_customers_js},
-  {"desk/deletion.js", desk_deletion_js, sizeof desk_deletion_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
-  {"desk/differences.js", desk_differences_js, sizeof desk_differences_js},
-  {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
-  {"desk/drop.js", desk_drop_js, sizeof desk_drop_js},
-  {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
-  {"desk/fields.js", desk_fields_js, sizeof desk_fields_js},
-  {"desk/identity.js", desk_identity_js, sizeof desk_identity_js},
-  {"desk/import-renewals.js", desk_import_renewals_js, sizeof desk_import_renewals_js},
-  {"desk/import.js", desk_import_js, sizeof desk_import_js},
-  {"desk/inbox.js", desk_inbox_js, sizeof desk_inbox_js},
   {"desk/index.html", desk_index_html, sizeof desk_index_html},
-  {"desk/languages.js", desk_languages_js, sizeof desk_languages_js},
   {"desk/launch.css", desk_launch_css, sizeof desk_launch_css},
-  {"desk/launch.js", desk_launch_js, sizeof desk_launch_js},
-  {"desk/legal.js", desk_legal_js, sizeof desk_legal_js},
-  {"desk/licences.js", desk_licences_js, sizeof desk_licences_js},
-  {"desk/markers.js", desk_markers_js, sizeof desk_markers_js},
-  {"desk/media.js", desk_media_js, sizeof desk_media_js},
-  {"desk/parts.js", desk_parts_js, sizeof desk_parts_js},
-  {"desk/plan-forms.js", desk_plan_forms_js, sizeof desk_plan_forms_js},
-  {"desk/plans.js", desk_plans_js, sizeof desk_plans_js},
-  {"desk/preview.js", desk_preview_js, sizeof desk_preview_js},
-  {"desk/price-book.js", desk_price_book_js, sizeof desk_price_book_js},
-  {"desk/promotions.js", desk_promotions_js, sizeof desk_promotions_js},
-  {"desk/recipe.js", desk_recipe_js, sizeof desk_recipe_js},
-  {"desk/refund.js", desk_refund_js, sizeof desk_refund_js},
-  {"desk/release.js", desk_release_js, sizeof desk_release_js},
-  {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
-  {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
-  {"desk/schedule.js", desk_schedule_js, sizeof desk_schedule_js},
-  {"desk/season.js", desk_season_js, sizeof desk_season_js},
-  {"desk/storefront.js", desk_storefront_js, sizeof desk_storefront_js},
-  {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
-  {"desk/subscription.js", desk_subscription_js, sizeof desk_subscription_js},
-  {"desk/support.js", desk_support_js, sizeof desk_support_js},
-  {"desk/take-down.js", desk_take_down_js, sizeof desk_take_down_js},
-  {"desk/title-picker.js", desk_title_picker_js, sizeof desk_title_picker_js},
-  {"desk/title.js", desk_title_js, sizeof desk_title_js},
-  {"desk/titles.js", desk_titles_js, sizeof desk_titles_js},
-  {"desk/tracks.js", desk_tracks_js, sizeof desk_tracks_js},
-  {"desk/transfer.js", desk_transfer_js, sizeof desk_transfer_js},
-  {"desk/upload.js", desk_upload_js, sizeof desk_upload_js},
-  {"desk/viewing-report.js", desk_viewing_report_js, sizeof desk_viewing_report_js},
-  {"frame/api.js", frame_api_js, sizeof frame_api_js},
-  {"frame/avatars.js", frame_avatars_js, sizeof frame_avatars_js},
-  {"frame/brand.js", frame_brand_js, sizeof frame_brand_js},
-  {"frame/cards.js", frame_cards_js, sizeof frame_cards_js},
-  {"frame/dom.js", frame_dom_js, sizeof frame_dom_js},
-  {"frame/focus-memory.js", frame_focus_memory_js, sizeof frame_focus_memory_js},
-  {"frame/focus.js", frame_focus_js, sizeof frame_focus_js},
-  {"frame/forms.js", frame_forms_js, sizeof frame_forms_js},
   {"frame/german.js", frame_german_js, sizeof frame_german_js},
-  {"frame/header.js", frame_header_js, sizeof frame_header_js},
-  {"frame/legal.js", frame_legal_js, sizeof frame_legal_js},
-  {"frame/net.js", frame_net_js, sizeof frame_net_js},
-  {"frame/notice.js", frame_notice_js, sizeof frame_notice_js},
-  {"frame/peek.js", frame_peek_js, sizeof frame_peek_js},
-  {"frame/polyfills.js", frame_polyfills_js, sizeof frame_polyfills_js},
-  {"frame/problems.js", frame_problems_js, sizeof frame_problems_js},
-  {"frame/profile-lock.js", frame_profile_lock_js, sizeof frame_profile_lock_js},
-  {"frame/retry.js", frame_retry_js, sizeof frame_retry_js},
-  {"frame/router.js", frame_router_js, sizeof frame_router_js},
-  {"frame/session.js", frame_session_js, sizeof frame_session_js},
-  {"frame/texts.js", frame_texts_js, sizeof frame_texts_js},
-  {"frame/uuid.js", frame_uuid_js, sizeof frame_uuid_js},
   {"icon-192.png", icon_192_png, sizeof icon_192_png},
   {"icon-512.png", icon_512_png, sizeof icon_512_png},
   {"icon.svg", icon_svg, sizeof icon_svg},
   {"index.html", index_html, sizeof index_html},
-  {"offline/app-cache.js", offline_app_cache_js, sizeof offline_app_cache_js},
-  {"offline/evictions.js", offline_evictions_js, sizeof offline_evictions_js},
-  {"offline/licences.js", offline_licences_js, sizeof offline_licences_js},
-  {"offline/outbox.js", offline_outbox_js, sizeof offline_outbox_js},
-  {"offline/queue.js", offline_queue_js, sizeof offline_queue_js},
-  {"offline/storage.js", offline_storage_js, sizeof offline_storage_js},
-  {"offline/stored-playback.js", offline_stored_playback_js, sizeof offline_stored_playback_js},
-  {"offline/sync.js", offline_sync_js, sizeof offline_sync_js},
-  {"offline/transfer.js", offline_transfer_js, sizeof offline_transfer_js},
-  {"offline/viewing.js", offline_viewing_js, sizeof offline_viewing_js},
-  {"pages/account.js", pages_account_js, sizeof pages_account_js},
-  {"pages/billboard.js", pages_billboard_js, sizeof pages_billboard_js},
-  {"pages/billing.js", pages_billing_js, sizeof pages_billing_js},
-  {"pages/browse.js", pages_browse_js, sizeof pages_browse_js},
-  {"pages/cancel.js", pages_cancel_js, sizeof pages_cancel_js},
-  {"pages/checkout.js", pages_checkout_js, sizeof pages_checkout_js},
-  {"pages/device-code.js", pages_device_code_js, sizeof pages_device_code_js},
-  {"pages/door.js", pages_door_js, sizeof pages_door_js},
-  {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
-  {"pages/download-season.js", pages_download_season_js, sizeof pages_download_season_js},
-  {"pages/downloads-evicted.js", pages_downloads_evicted_js, sizeof pages_downloads_evicted_js},
-  {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
-  {"pages/email-change.js", pages_email_change_js, sizeof pages_email_change_js},
-  {"pages/email-confirmation.js", pages_email_confirmation_js, sizeof pages_email_confirmation_js},
-  {"pages/episodes.js", pages_episodes_js, sizeof pages_episodes_js},
-  {"pages/home.js", pages_home_js, sizeof pages_home_js},
-  {"pages/invoice-details.js", pages_invoice_details_js, sizeof pages_invoice_details_js},
-  {"pages/lists.js", pages_lists_js, sizeof pages_lists_js},
-  {"pages/membership.js", pages_membership_js, sizeof pages_membership_js},
-  {"pages/profiles.js", pages_profiles_js, sizeof pages_profiles_js},
-  {"pages/title.js", pages_title_js, sizeof pages_title_js},
-  {"pages/watch.js", pages_watch_js, sizeof pages_watch_js},
-  {"pages/withdrawal.js", pages_withdrawal_js, sizeof pages_withdrawal_js},
-  {"player/abr.js", player_abr_js, sizeof player_abr_js},
-  {"player/casting.js", player_casting_js, sizeof player_casting_js},
-  {"player/codec-fallback.js", player_codec_fallback_js, sizeof player_codec_fallback_js},
-  {"player/controls.js", player_controls_js, sizeof player_controls_js},
-  {"player/cue-layout.js", player_cue_layout_js, sizeof player_cue_layout_js},
-  {"player/encryption-schemes.js", player_encryption_schemes_js, sizeof player_encryption_schemes_js},
-  {"player/engine.js", player_engine_js, sizeof player_engine_js},
-  {"player/feed.js", player_feed_js, sizeof player_feed_js},
-  {"player/fullscreen.js", player_fullscreen_js, sizeof player_fullscreen_js},
-  {"player/gestures.js", player_gestures_js, sizeof player_gestures_js},
-  {"player/keys.js", player_keys_js, sizeof player_keys_js},
-  {"player/link.js", player_link_js, sizeof player_link_js},
-  {"player/menus.js", player_menus_js, sizeof player_menus_js},
-  {"player/native-engine.js", player_native_engine_js, sizeof player_native_engine_js},
-  {"player/playback.js", player_playback_js, sizeof player_playback_js},
-  {"player/preferences.js", player_preferences_js, sizeof player_preferences_js},
-  {"player/prompts.js", player_prompts_js, sizeof player_prompts_js},
-  {"player/seeker.js", player_seeker_js, sizeof player_seeker_js},
-  {"player/shortcuts.js", player_shortcuts_js, sizeof player_shortcuts_js},
-  {"player/sitting.js", player_sitting_js, sizeof player_sitting_js},
-  {"player/subtitles.js", player_subtitles_js, sizeof player_subtitles_js},
-  {"player/thumbnails.js", player_thumbnails_js, sizeof player_thumbnails_js},
-  {"player/track-choice.js", player_track_choice_js, sizeof player_track_choice_js},
-  {"player/tracks.js", player_tracks_js, sizeof player_tracks_js},
-  {"player/trailer.js", player_trailer_js, sizeof player_trailer_js},
+  {"pages.txt", pages_txt, sizeof pages_txt},
   {"returning.js", returning_js, sizeof returning_js},
   {"service-worker.js", service_worker_js, sizeof service_worker_js},
-  {"staff/api.js", staff_api_js, sizeof staff_api_js},
-  {"staff/format.js", staff_format_js, sizeof staff_format_js},
-  {"staff/frame.js", staff_frame_js, sizeof staff_frame_js},
-  {"staff/live.js", staff_live_js, sizeof staff_live_js},
-  {"staff/parts.js", staff_parts_js, sizeof staff_parts_js},
   {"staff/staff.css", staff_staff_css, sizeof staff_staff_css},
-  {"staff/totp.js", staff_totp_js, sizeof staff_totp_js},
   {"storefront/storefront.css", storefront_storefront_css, sizeof storefront_storefront_css},
   {"storefront/visit.js", storefront_visit_js, sizeof storefront_visit_js},
   {"style.css", style_css, sizeof style_css},
   {"support.js", support_js, sizeof support_js},
-  {"tv/keyboard.js", tv_keyboard_js, sizeof tv_keyboard_js},
-  {"tv/layout.js", tv_layout_js, sizeof tv_layout_js},
-  {"tv/remote.js", tv_remote_js, sizeof tv_remote_js},
   {"tv/tv.css", tv_tv_css, sizeof tv_tv_css},
 };
 

@@ -74,3 +74,6 @@ for (const type of ["dragover", "drop"]) {
 }
 
 start({name: "Desk", refusal, places})
+
+// For tests in a browser.
+export {session}

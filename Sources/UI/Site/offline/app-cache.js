@@ -26,7 +26,7 @@ async function fetchDocument() {
   // The home page may have the storefront in it.
   const response = await fetch(request("/downloads"))
   const assets = new Set((await response.clone().text()).match(/\/(assets|brand)\/\w{8,}\/[^"&]+/g))
-  if (![...assets].some(url => url.includes("/offline/"))) throw new Error("This node's app cannot run offline.")
+  if (![...assets].some(url => url.endsWith("/app.js"))) throw new Error("The response is not the app.")
   return {response, assets}
 }
 

@@ -1,4 +1,4 @@
-// The files of Sources/UI/Site, taken in when this is built.
+// The web apps' files, as Tools/embed-site lists them, taken in when this is built.
 #pragma once
 #include <stddef.h>
 

@@ -1,0 +1,15 @@
+// @ts-check
+// The modules that can be reached from outside the app's bundle: by storefront/visit.js, and by tests in a browser.
+export * as api from "./frame/api.js"
+export * as problems from "./frame/problems.js"
+export * as router from "./frame/router.js"
+export * as session from "./frame/session.js"
+export * as texts from "./frame/texts.js"
+export * as appCache from "./offline/app-cache.js"
+export * as abr from "./player/abr.js"
+export * as keys from "./player/keys.js"
+export * as menus from "./player/menus.js"
+export * as nativeEngine from "./player/native-engine.js"
+export * as subtitles from "./player/subtitles.js"
+export * as tracks from "./player/tracks.js"
+export * as trailer from "./player/trailer.js"
