@@ -21,10 +21,3 @@ Deno.test("a browser states the schemes of the key systems that it would use", a
   assert.deepEqual(await stated("clearkey"), ["cbcs"])
   assert.deepEqual(await stated("clearkey", "fairplay"), ["cbcs"])
 })
-
-Deno.test("a node that does not know the schemes is asked again without them", async () => {
-  pretend({"org.w3.clearkey": ["cenc"]})
-  const node = status => device => device.encryption_schemes ? Promise.reject({status}) : Promise.resolve("manifest")
-  assert.equal(await requestWithSchemes(["clearkey"], node(400)), "manifest")
-  await assert.rejects(requestWithSchemes(["clearkey"], node(403)), {status: 403})
-})

@@ -104,10 +104,7 @@ async function changeLanguage(chosen) {
   const {profile_id, name, avatar_url, is_locked} = session.profile
   const save = async ({password} = {}) => {
     await ask("PUT", `/profiles/${profile_id}`, {name, avatar_url, language: chosen, password})
-    // A node of the last release lacks this route.
-    await ask("PUT", "/account/language", {language: chosen}).catch(problem => {
-      if (problem.status !== 404) throw problem
-    })
+    await ask("PUT", "/account/language", {language: chosen})
     watchAs({...session.profile, language: chosen})
     reload()
   }

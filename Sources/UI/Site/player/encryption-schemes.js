@@ -36,9 +36,5 @@ export async function requestWithSchemes(systems, request) {
   const probing = new AbortController()
   const schemes = await Promise.race([limitedSchemes(systems), pause(MAX_PROBE_MILLISECONDS, probing.signal)])
   probing.abort()
-  return request({drm_capabilities: systems, encryption_schemes: schemes}).catch(problem => {
-    // A node of an earlier release does not know the field.
-    if (schemes && problem.status === 400) return request({drm_capabilities: systems})
-    throw problem
-  })
+  return request({drm_capabilities: systems, encryption_schemes: schemes})
 }

@@ -14,7 +14,7 @@ const FLUSH_MILLISECONDS = 1500
 /** The video may end this much before the length that its MPD states. */
 const END_SLACK_SECONDS = 0.1
 
-/** The server's rule. A manifest from an earlier release has none, so only the very end counts. */
+/** The server's rule. Where a manifest has none, only the very end counts. */
 export const isWatched = ({ending}, position, seconds) =>
   position >= Math.min((ending?.watched_from_ms ?? Infinity) / 1000, seconds - END_SLACK_SECONDS)
 
@@ -51,9 +51,6 @@ export class Playback {
       return new Playback(await requestWithSchemes(systems ?? ["clearkey"], request))
     } catch (problem) {
       if (problem.kind === "drm" && !systems) return Playback.#begin(wish, await keySystems())
-      // Until an upgrade is complete, only heartbeats keep a stream alive.
-      const isTooNew = problem.status === 400 || problem.kind === "feature-level"
-      if (wish.keep_alive && isTooNew) return Playback.#begin({...wish, keep_alive: undefined}, systems)
       const resumed = problem.status >= 500 && !wish.keep_alive && await Playback.#resume(wish)
       if (resumed) return resumed
       throw problem
