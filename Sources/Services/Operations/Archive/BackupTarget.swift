@@ -29,7 +29,7 @@ public final class BackupTarget {
   public static let maxRequests = 32
   private static let readAheadBytes = 8 << 20
   private static let markerKey = "marquee-backup.json"
-  /// Format 2 has histories. A cluster at feature level 4 converts a target to it before it adds a backup.
+  /// Format 2 has histories. A cluster converts a target to it before it adds a backup.
   private static let formats: ClosedRange<Int64> = 1...2
   private static let maxMarkerBytes = 4096
   /// What a new target's folder may already have.
@@ -38,7 +38,7 @@ public final class BackupTarget {
   public let address: TargetAddress
   /// The ID of the cluster whose backups these are.
   public private(set) var cluster = ""
-  /// Nil until a cluster at feature level 4 has claimed the target.
+  /// Nil until a cluster has claimed the target.
   public private(set) var secretCheck: String?
   /// The history that began when the cluster adopted the target from the one that it was restored from.
   public private(set) var firstHistory = History.first

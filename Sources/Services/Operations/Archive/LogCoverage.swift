@@ -15,7 +15,7 @@ public struct LogCoverage {
     let hostID: UUID
     let from: Int64
     fileprivate(set) var until: Int64
-    /// How many nodes' logs are needed for them. It counts only where no ring is known, as below feature level 4.
+    /// How many nodes' logs are needed for them. It counts only where no ring is known, as in a target of format 1.
     let needed: Int
     /// If it was shipped much later, `needed` may not be that of its time.
     let isLate: Bool

@@ -9,7 +9,7 @@ public struct LogObject {
   static let periodSeconds: Int64 = 1000
   private static let lateSeconds: Int64 = 30
 
-  /// Nil if it was shipped below feature level 4.
+  /// Nil if it was shipped to a target of format 1, which had no histories.
   public let namedHistory: History?
   public let shippedSeconds: Int64
   let stretch: LogCoverage.Stretch
@@ -19,7 +19,7 @@ public struct LogObject {
   let hasDefinitions: Bool
 
   /// - Parameter needed: as `LogCoverage.Stretch` has it.
-  public init(_ segment: LogSegment, hostID: UUID, history: History?, needed: Int, shippedSeconds: Int64) {
+  public init(_ segment: LogSegment, hostID: UUID, history: History, needed: Int, shippedSeconds: Int64) {
     namedHistory = history
     self.shippedSeconds = shippedSeconds
     stretch = LogCoverage.Stretch(hostID: hostID, from: segment.from, until: segment.until, needed: needed)

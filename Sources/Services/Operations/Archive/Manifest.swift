@@ -60,7 +60,7 @@ public struct Manifest {
   /// Chunks of `LoggedWrite`s.
   public var writes: [String] = []
   public var files: [String] = []
-  /// Titles whose media was still to be copied. It is stored only if there are any, from feature level 4 on.
+  /// Titles whose media was still to be copied. It is stored only if there are any.
   public var missingTitles = 0
   public var rows: Int64 = 0
   /// The size of the rows before compression.

@@ -27,15 +27,9 @@ struct Adoption {
   /// Nil unless this is the target of continuous backup.
   private var histories: HistoryGuard? { context.histories?.address == address ? context.histories : nil }
 
-  private func require(_ gate: FeatureGate) throws(BackupFailure) {
-    guard !context.host.featureLevel.allows(gate) else { return }
-    throw BackupFailure(gate.level.refusal(of: "Adopting a target", at: context.host.featureLevel))
-  }
-
   /// For a clone, or after a change of the cluster secret.
   /// - Returns: the history of continuous backup, if it goes to this target.
   private func reclaim(_ target: BackupTarget) async throws -> History? {
-    try require(.backupHistories)
     // First, so that no node ships into the old history.
     if let histories, !histories.isCleared || target.secretCheck != context.secretCheck {
       try await histories.adopt(target)
@@ -47,7 +41,10 @@ struct Adoption {
   /// For a restored cluster. Its tables have other incarnations, so whatever it adds is in a new history.
   /// - Returns: the same.
   private func succeed(to target: BackupTarget) async throws -> History? {
-    try require(.adoptedBackups)
+    let level = context.host.featureLevel
+    guard level.allows(.adoptedBackups) else {
+      throw BackupFailure(FeatureGate.adoptedBackups.level.refusal(of: "Adopting a target", at: level))
+    }
     guard try await descendsFromOwner() else {
       throw BackupFailure("\(address) has the backups of a cluster that this one was not restored from: check the name")
     }

@@ -59,24 +59,17 @@ final class BackupContext {
   var secretCheck: String {
     Hex.encode(hmacSHA256(key: snapshot.cluster.secret.bytes, [0] + internodeSecret).prefix(8))
   }
-  /// Also whether the nodes can ask one another.
-  var hasHistories: Bool { host.featureLevel.allows(.backupHistories) }
   /// A cluster that has shipped since this second counts as running.
   var recentSeconds: Int64 { tables.nowSeconds - LogShipper.listingSlackSeconds / 2 }
   var liveHostIDs: Set<UUID> { Set(host.members.filter(\.isLive).map(\.hostID)) }
 
-  /// How many nodes' write logs are enough, whichever they are. It is all that a log says below feature level 4.
+  /// How many nodes' write logs are enough, whichever they are.
   var neededLogs: Int {
     let nodes = snapshot.members.count
     let factors = snapshot.schema.keyspaces.values.filter { !$0.tables.isEmpty }.map {
       $0.replication.placement?.factor ?? 1
     }
     return nodes > 1 && factors.allSatisfy { $0 > 1 } ? nodes - 1 : nodes
-  }
-
-  func checkLevel() throws(BackupFailure) {
-    guard !host.featureLevel.allows(.backups) else { return }
-    throw BackupFailure(FeatureGate.backups.level.refusal(of: "Backup and restore", at: host.featureLevel))
   }
 
   func open(_ address: TargetAddress, for use: BackupTarget.Use = .reading) async throws -> BackupTarget {
@@ -92,7 +85,7 @@ final class BackupContext {
     guard let histories, histories.address == target.address else {
       if let histories, histories.isInDoubt, try await !target.bases().isEmpty { throw histories.refusal }
       let recent = try await target.lastLogObjects(since: recentSeconds).filter { $0.history >= target.firstHistory }
-      guard !hasHistories || recent.isEmpty else {
+      guard recent.isEmpty else {
         throw BackupFailure(
           "\(target.address) gets the continuous backup of another copy of this cluster, or of other nodes: use a node"
             + " whose backup.target is exactly this, or another target")
@@ -108,10 +101,6 @@ final class BackupContext {
 
   func checkMarker(of target: BackupTarget) throws(BackupFailure) {
     guard target.cluster == clusterID, let check = target.secretCheck else { return }
-    guard hasHistories else {
-      throw BackupFailure(
-        FeatureGate.backupHistories.level.refusal(of: "Writing to \(target.address)", at: host.featureLevel))
-    }
     guard check == secretCheck else { throw .copy(of: target.address, because: .otherSecret) }
   }
 

@@ -23,10 +23,9 @@ struct BaseBackup {
   func run(to address: TargetAddress, copiesMedia: Bool) async throws -> BackupResult {
     guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
     guard !context.snapshot.schema.keyspaces.isEmpty else { throw BackupFailure("the cluster has no keyspaces yet") }
-    try context.checkLevel()
     let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: true))
     try await context.checkMayChange(target)
-    if context.hasHistories { try await target.claim(secretCheck: context.secretCheck) }
+    try await target.claim(secretCheck: context.secretCheck)
     if context.hasServiceTables { try await context.erasures.register(address) }
     return try await context.locking(.shared, of: target, progress) { lock in
       let work = SharedWork(context, target: target, progress: progress)
@@ -35,7 +34,7 @@ struct BaseBackup {
       let media = MediaTransfer(work: work)
       let survey = try await media.survey()
       manifest.files = survey.names.sorted()
-      if context.hasHistories { manifest.missingTitles = survey.titles.count }
+      manifest.missingTitles = survey.titles.count
       try await context.checkMayChange(target)
       try await target.commit(manifest, as: name, under: lock)
       var result = BackupResult(target: "\(address)", problems: survey.warnings)
@@ -87,9 +86,7 @@ struct BaseBackup {
     let quorums = context.tables.metadata.logQuorums
     let epoch = context.snapshot.epoch
     let seconds = try await capture.finish(began: began)
-    if context.hasHistories {
-      try await work.target.record(quorums, epoch: epoch, seconds: seconds - LogCoverage.overlapSeconds, in: history)
-    }
+    try await work.target.record(quorums, epoch: epoch, seconds: seconds - LogCoverage.overlapSeconds, in: history)
     manifest.definitions = capture.definitions
     manifest.writes = capture.chunks
     let random = context.world.entropy.bytes(2)

@@ -145,21 +145,15 @@ struct ClusterRestore {
     let columns = [Column(name: "id", type: .text, kind: .partitionKey, id: 0)]
     try await changeMarkKeyspace(.createKeyspace(.simple(1), durableWrites: true))
     // A new cluster's level is settled by its first change.
-    do { try checkLevel() } catch {
+    let level = context.host.featureLevel
+    guard requestedUndo.isEmpty || level.allows(.keptRevocations) else {
       try await changeMarkKeyspace(.dropKeyspace)
-      throw error
+      throw BackupFailure(FeatureGate.keptRevocations.level.refusal(of: "Undoing revocations", at: level))
     }
     // Of two restores that begin at once, one fails here.
     let creation = SchemaChange.Action.createTable(id: context.world.entropy.uuid(), columns: columns, options: options)
     try await context.tables.change(SchemaChange(keyspace: keyspace, table: Self.markTable, creation))
     return plan
-  }
-
-  private func checkLevel() throws(BackupFailure) {
-    try context.checkLevel()
-    let level = context.host.featureLevel
-    guard !requestedUndo.isEmpty, !level.allows(.keptRevocations) else { return }
-    throw BackupFailure(FeatureGate.keptRevocations.level.refusal(of: "Undoing revocations", at: level))
   }
 
   private func checkEmpty() throws(BackupFailure) {

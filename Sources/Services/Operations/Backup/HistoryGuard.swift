@@ -79,7 +79,7 @@ final class HistoryGuard {
   var history: History { record.lineage.history }
   var isCopy: Bool { record.lineage.isCopy || hasOtherSecret }
   var isInDoubt: Bool { isCopy || found == .suspicious }
-  var isCleared: Bool { !context.hasHistories || (status == .cleared && !isCopy) }
+  var isCleared: Bool { status == .cleared && !isCopy }
   private var status: Status { now - lookedAt > Self.validity ? .unchecked : found }
   private var now: Instant { context.world.clock.now }
 
@@ -98,9 +98,8 @@ final class HistoryGuard {
 
   /// Must precede each round of shipping.
   func check(_ target: BackupTarget) async throws {
-    hasOtherSecret = context.hasHistories && ![nil, context.secretCheck].contains(target.secretCheck)
+    hasOtherSecret = ![nil, context.secretCheck].contains(target.secretCheck)
     try context.checkMarker(of: target)
-    guard context.hasHistories else { return }
     try await take(Lineage(history: target.firstHistory))
     if status != found { set(.unchecked) }
     let others = isCleared ? [] : try await exchange()
@@ -184,11 +183,11 @@ final class HistoryGuard {
 
   func ship(_ segment: LogSegment, to target: BackupTarget, needed: Int) async throws {
     let object = LogObject(
-      segment, hostID: context.host.hostID, history: context.hasHistories ? history : nil, needed: needed,
+      segment, hostID: context.host.hostID, history: history, needed: needed,
       shippedSeconds: context.tables.nowSeconds)
     record.uploadSeconds = max(record.uploadSeconds, object.shippedSeconds)
     record.nodeAddress = context.snapshot.local.address
-    if context.hasHistories { ownKeys[object.key] = object.shippedSeconds } else { floorSeconds = record.uploadSeconds }
+    ownKeys[object.key] = object.shippedSeconds
     try await context.logs.save(shipperState: record.encoded)
     try await target.ship(segment.records, as: object)
     // Another copy would see the object, so a long backlog needs no new check.

@@ -59,9 +59,7 @@ final class LogShipper {
   var restorableSeconds: Int64? { base == nil ? nil : listed?.restorableSeconds }
 
   /// Before the first keyspace the cluster's ID may change, and there is nothing to lose.
-  var isReady: Bool {
-    hasOpened || (!context.snapshot.schema.keyspaces.isEmpty && context.host.featureLevel.allows(.backups))
-  }
+  var isReady: Bool { hasOpened || !context.snapshot.schema.keyspaces.isEmpty }
 
   func open() async throws -> BackupTarget {
     let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: !hasOpened))

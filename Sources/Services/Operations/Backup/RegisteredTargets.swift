@@ -25,7 +25,6 @@ struct RegisteredTargets {
 
   /// Forgets them all if the original turns out to write to one. Otherwise it claims those of an earlier release.
   func review() async throws {
-    guard context.hasHistories else { return }
     let addresses = try await context.erasures.targets(maxAge: ErasureOutbox.maxPollAge)
       .compactMap { try? TargetAddress($0) }.filter {
         $0 != context.histories?.address

@@ -51,10 +51,7 @@ final class SharedWork {
     return tasks.indices.compactMap { results[$0] }
   }
 
-  private var workers: [UUID] {
-    let others = context.hasHistories ? context.peers.liveOthers : []
-    return [context.host.hostID] + others.filter { !excluded.contains($0) }
-  }
+  private var workers: [UUID] { [context.host.hostID] + context.peers.liveOthers.filter { !excluded.contains($0) } }
 
   /// - Returns: nil if another node has not done it.
   private func run(_ task: BackupTask, at hostID: UUID, isAbandoned: () -> Bool) async throws -> TaskResult? {

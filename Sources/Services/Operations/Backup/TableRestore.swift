@@ -72,8 +72,6 @@ struct TableRestore {
   }
 
   private func checkDestination(merges: Bool) throws {
-    // A cluster that has never been changed has no level yet.
-    if context.snapshot.schema.hasTables { try context.checkLevel() }
     guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
     let keyspace = destination.keyspace
     guard source.keyspace != Schema.traces.name else { throw BackupFailure("a backup has no traces") }

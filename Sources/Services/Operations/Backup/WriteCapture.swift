@@ -135,7 +135,7 @@ final class WriteCapture {
 
   /// A segment is sent again until the next is asked for, so this node can take over at any time.
   private func drain(_ hostID: UUID, after last: LogSegment?) async throws -> LogSegment {
-    if let last, context.hasHistories, hostID != context.host.hostID, !relayed.contains(hostID) {
+    if let last, hostID != context.host.hostID, !relayed.contains(hostID) {
       let order = DrainOrder(
         target: TargetReference(target, progress, context), capture: id, previous: last.withoutRecords)
       if let drained = try? await context.peers.drain(order, at: hostID) {
