@@ -140,17 +140,12 @@ public struct TableRestorer {
     let name = existing == nil ? temporary : destination
     try script.create(name, like: source.table, id: entropy.uuid(), mark: source.mark)
     try addIndexes(of: source.table, to: name, &script)
-    var whole = script
-    try addViews(of: source.table, to: name, &whole)
-    if let table = whole.cluster.schema.table(name) { _ = try TableCopy(of: source.table, into: table, in: schema) }
-    script.notes = whole.notes
-    return (canHideViews ? whole : script, name)
+    try addViews(of: source.table, to: name, &script)
+    if let table = script.cluster.schema.table(name) { _ = try TableCopy(of: source.table, into: table, in: schema) }
+    return (script, name)
   }
 
   // MARK: Indexes and views
-
-  /// Otherwise they are created once the rows are in.
-  private var canHideViews: Bool { tables.metadata.snapshot.level.allows(.viewBackfill) }
 
   /// Such a copy leaves the names of its indexes and views to the original, which may be restored later.
   private func isBeside(_ original: Table) -> Bool {
@@ -186,7 +181,7 @@ public struct TableRestorer {
           "\(TableName(source)) has a view \(view.name), and that name is taken in keyspace \(name.keyspace): drop"
             + " what has it, or restore under another name with --as")
       }
-      if canHideViews, name == temporary { view.name = SchemaChange.hiddenViewPrefix(of: name.table) + view.name }
+      if name == temporary { view.name = SchemaChange.hiddenViewPrefix(of: name.table) + view.name }
       view.id = entropy.uuid()
       try script.add(.createView(view), keyspace: name.keyspace, table: name.table)
     }
