@@ -51,8 +51,7 @@ public final class Brand {
 
   /// Reads the store only on a node that has just started, so that nothing goes out under the default name.
   public func load() async throws {
-    guard !isLoaded else { return }
-    try await ifTableExists { try await refresh() }
+    if !isLoaded { try await refresh() }
   }
 
   /// As `SettingsDocument.refresh`.

@@ -10,7 +10,7 @@ public struct BrandFiles {
 
   private let session: AvailableSession
 
-  public init(session: AvailableSession) { self.session = session }
+  public init(session: AvailableSession) { self.session = session.acceptingOneReplica }
 
   public func add(_ bytes: [UInt8], as name: String) async throws {
     _ = try await session.strong.settle(

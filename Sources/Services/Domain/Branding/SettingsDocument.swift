@@ -31,14 +31,13 @@ public final class SettingsDocument<Value: APIObject> {
   public private(set) var value = Value.blank
   /// 0 until the first change.
   public private(set) var version: Int64 = 0
-  public private(set) var isLoaded = false
 
   private let name: String
   private let session: AvailableSession
 
   public init(_ name: String, session: AvailableSession) {
     self.name = name
-    self.session = session
+    self.session = session.acceptingOneReplica
   }
 
   /// For a background job. It reads only the version while that is unchanged, and needs no quorum.
@@ -52,7 +51,6 @@ public final class SettingsDocument<Value: APIObject> {
         try take(await session.execute(SettingsTable.select, [.text(name)]), mayBeOlder: false)
       }
     }
-    isLoaded = true
   }
 
   /// Sees every acknowledged change.
@@ -61,7 +59,6 @@ public final class SettingsDocument<Value: APIObject> {
     let rows = try await session.strong.sharing(maxAge: .zero).read(SettingsTable.select, [.text(name)])
     // A restore may lower the version, but a read that another has overtaken must not.
     try take(rows, mayBeOlder: version == before)
-    isLoaded = true
   }
 
   /// - Parameter change: must be idempotent. It runs again after a concurrent change.

@@ -45,11 +45,11 @@ final class BackupContext {
     settings = host.settings[BackupSettings.self]
     erasures = ErasureOutbox(
       session: host.availableSession.acting(for: .service("backup")), clock: world.clock,
-      continuousTarget: try? settings.continuousTarget())
+      continuousTarget: try? settings.continuousTarget(), runsServices: { source.tables.hasServiceTables })
   }
 
   var snapshot: ClusterSnapshot { tables.metadata.snapshot }
-  var hasServiceTables: Bool { snapshot.schema.keyspaces[ServiceTable.mainKeyspace] != nil }
+  var hasServiceTables: Bool { tables.hasServiceTables }
 
   /// The same on all nodes, and different in a restored cluster.
   var clusterID: String {
@@ -152,6 +152,10 @@ final class BackupContext {
     progress.lock = nil
     return try outcome.get()
   }
+}
+
+extension StoredTables {
+  fileprivate var hasServiceTables: Bool { metadata.snapshot.schema.keyspaces[ServiceTable.mainKeyspace] != nil }
 }
 
 /// As `--at` takes it.

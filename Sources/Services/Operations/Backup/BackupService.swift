@@ -59,7 +59,7 @@ public final class BackupService: Service {
   }
 
   public var jobs: [BackgroundJob] {
-    let erasures = BackgroundJob("ship_erasures", every: .seconds(2)) { [context] _ in
+    let erasures = BackgroundJob("ship_erasures", every: .seconds(2), acceptsOneReplica: true) { [context] _ in
       guard context.histories?.isInDoubt != true else { return }
       if context.erasures.isDue { try? await RegisteredTargets(context: context).review() }
       try await context.erasures.deliver { address in

@@ -46,7 +46,9 @@ final class ContinuousBackup {
     [
       BackgroundJob("ship_write_log", every: LogShipper.interval) { [shipper] _ in try await shipper.ship() },
       BackgroundJob("buffer_write_log", every: .seconds(1)) { [shipper] _ in shipper.chooseBuffering() },
-      BackgroundJob("watch_backups", every: Self.watchInterval) { [self] _ in try await watch() },
+      BackgroundJob("watch_backups", every: Self.watchInterval, acceptsOneReplica: true) { _ in
+        try await self.watch()
+      },
       leading("base_backup", every: .seconds(5)) { [self] in try await takeBase() },
       leading("prune_backups", every: .seconds(5)) { [self] in try await prune() },
       leading("back_up_media", every: .seconds(30)) { [self] in try await copyMedia() },

@@ -32,12 +32,17 @@ final class ErasureOutbox {
   private let clock: any Clock
   /// It gets the log before it is registered.
   private let continuousTarget: String?
+  private let runsServices: () -> Bool
   private var nextPoll: Instant
   /// This node has changed the tables since its last poll.
   private var hasOwnWork = false
   private var failure: BackupFailure?
 
-  init(session: AvailableSession, clock: any Clock, continuousTarget: TargetAddress?) {
+  /// - Parameter runsServices: a cluster that is only a store has backups, but no accounts to erase.
+  init(
+    session: AvailableSession, clock: any Clock, continuousTarget: TargetAddress?, runsServices: @escaping () -> Bool
+  ) {
+    self.runsServices = runsServices
     self.continuousTarget = continuousTarget?.description
     self.session = session
     self.clock = clock
@@ -45,25 +50,16 @@ final class ErasureOutbox {
   }
 
   func targets(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
-    try await registered(maxAge: maxAge) ?? []
+    guard runsServices() else { return [] }
+    let select = "SELECT target FROM marquee.backup_targets WHERE scope = 'all'"
+    let rows = try await session.sharing(maxAge: maxAge).execute(select)
+    return try rows.map { row throws(QueryFailure) in try row.required("target") }
   }
 
   func recipients(maxAge: Duration = .zero) async throws(QueryFailure) -> [String] {
-    guard let registered = try await registered(maxAge: maxAge) else { return [] }
-    guard let continuousTarget, !registered.contains(continuousTarget) else { return registered }
+    let registered = try await targets(maxAge: maxAge)
+    guard runsServices(), let continuousTarget, !registered.contains(continuousTarget) else { return registered }
     return registered + [continuousTarget]
-  }
-
-  private func registered(maxAge: Duration) async throws(QueryFailure) -> [String]? {
-    let session = session.sharing(maxAge: maxAge)
-    do {
-      let rows = try await session.execute("SELECT target FROM marquee.backup_targets WHERE scope = 'all'")
-      return try rows.map { row throws(QueryFailure) in try row.required("target") }
-    } catch {
-      // During an upgrade the table may not exist yet, and then there is no backup either.
-      guard error.saysSchemaIsMissing else { throw error }
-      return nil
-    }
   }
 
   func register(_ target: TargetAddress) async throws(QueryFailure) {
