@@ -6,7 +6,7 @@ import CLI
 import Web
 
 struct BackupReport: JobReport {
-  static let path = BackupJobReport.path
+  static let path = BackupService.startJob.declaration.pattern
   static let noun = "backup job"
   private static let barWidth = 16
 

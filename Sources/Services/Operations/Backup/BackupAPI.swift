@@ -148,7 +148,6 @@ public struct BackupResult: APIObject {
 }
 
 public struct BackupJobReport: APIObject {
-  public static let path = "/backup-jobs"
   public static var blank: BackupJobReport { BackupJobReport() }
 
   public var id = ""

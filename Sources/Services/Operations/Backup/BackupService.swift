@@ -227,27 +227,23 @@ public final class BackupService: Service {
 
   public var routes: [Route] {
     [
-      Route(
-        .get, BackupStatus.path, access: context.host.readingAccess, listener: .admin, operation: "backupStatus",
-        summary: "Returns the state of continuous backup.", answers: [(200, "The state.")],
-        result: .response(BackupStatus.self)
-      ) { _ in WebResponse(await self.status()) },
-      Route(
-        .post, BackupJobReport.path, access: .operations, listener: .admin, operation: "startBackupJob",
-        summary: "Starts one of the actions of `marquee backup`.",
-        body: .request(BackupRequest.self),
-        answers: [
-          (202, "The job has started."), (400, "The request is malformed."),
-          (409, "A restore is running on this node."), (429, "Too many jobs are running."),
-        ],
-        result: .response(BackupJobReport.self)
-      ) { request in WebResponse(try self.start(BackupRequest(request: request.json)).report, status: 202) },
-      Route(
-        .get, "\(BackupJobReport.path)/{id:uuid}", access: .operations, listener: .admin, operation: "backupJob",
-        summary: "Returns the progress or the result of a backup job.",
-        answers: [(200, "The job."), (404, "This node does not know the job; it may have restarted.")],
-        result: .response(BackupJobReport.self)
-      ) { request in WebResponse(try self.started.job(UUID(request.parameters["id"] ?? "")).report) },
+      Self.showStatus.route(access: context.host.readingAccess) { _, _ in await self.status() },
+      Self.startJob.route { _, request in try self.start(request).report },
+      Self.showJob.route { request, _ in try self.started.job(UUID(request.parameters["id"] ?? "")).report },
     ]
   }
+
+  public static let showStatus = Operation<NoContent, BackupStatus>(
+    .get, "/backup", access: .operations, listener: .admin, name: "backupStatus",
+    summary: "Returns the state of continuous backup.", answers: [(200, "The state.")])
+  public static let startJob = Operation<BackupRequest, BackupJobReport>(
+    .post, "/backup-jobs", access: .operations, listener: .admin, name: "startBackupJob",
+    summary: "Starts one of the actions of `marquee backup`.",
+    answers: [
+      (202, "The job has started."), (409, "A restore is running on this node."), (429, "Too many jobs are running."),
+    ])
+  public static let showJob = Operation<NoContent, BackupJobReport>(
+    .get, "/backup-jobs/{id:uuid}", access: .operations, listener: .admin, name: "backupJob",
+    summary: "Returns the progress or the result of a backup job.",
+    answers: [(200, "The job."), (404, "This node does not know the job; it may have restarted.")])
 }

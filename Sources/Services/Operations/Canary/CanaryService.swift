@@ -123,16 +123,12 @@ extension CanaryService: Service {
 
   public func stop() { timer?.stop() }
 
-  public var routes: [Route] {
-    [
-      Route(
-        .get, "/canary", access: reading, listener: .admin, operation: "canary",
-        summary: "Returns the results of this node's canary probes since it started.",
-        answers: [(200, "One entry per probe.")],
-        result: .response(CanaryReport.self)
-      ) { _ in WebResponse(self.report) }
-    ]
-  }
+  public static let showReport = Operation<NoContent, CanaryReport>(
+    .get, "/canary", access: .operations, listener: .admin, name: "canary",
+    summary: "Returns the results of this node's canary probes since it started.", command: ["canary"],
+    answers: [(200, "One entry per probe.")])
+
+  public var routes: [Route] { [Self.showReport.route(access: reading) { _, _ in self.report }] }
 
   public var gauges: [ServiceGauge] {
     func family(_ name: String, _ help: String, _ value: (Probe) -> Int) -> [ServiceGauge] {
