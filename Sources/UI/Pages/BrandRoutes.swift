@@ -15,7 +15,7 @@ struct BrandRoutes {
       Route(
         .get, "/legal/{page}", access: .open, operation: "legalPage",
         summary: "Returns the terms, privacy or contact page. ?version=N selects an earlier version.",
-        answers: [(200, "The page."), (404, "It is not published."), (503, "Too few nodes are up.")], result: .binary,
+        answers: [(200, "The page."), (404, "It is not published.")], result: .binary,
         handler: legalPage),
     ]
   }

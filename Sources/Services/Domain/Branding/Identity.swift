@@ -17,8 +17,11 @@ public struct IdentitySettings: APIObject, Sendable {
     field("tagline", &tagline, "A sentence for the sign-in page and the storefront, up to 100 characters.") {
       try Self.line($0, maxCharacters: 100)
     }
-    field("accent", &accent, "The colour of buttons and links, as #rrggbb.")
-    field("background", &background, "The background of the dark theme and of the logo, as #rrggbb.")
+    field(
+      "accent", &accent, "The colour of buttons and links, as #rrggbb.", option: .named("--accent", value: "RRGGBB"))
+    field(
+      "background", &background, "The background of the dark theme and of the logo, as #rrggbb.",
+      option: .named("--background", value: "RRGGBB"))
   }
 
   private static func line(_ value: RequestValue, maxCharacters: Int) throws -> String {

@@ -11,32 +11,21 @@ struct IdentityRoutes {
       Route(
         .get, "/api/v1/brand", access: .open, operation: "brand",
         summary: "Returns the service's name, colours, images, legal versions and languages.",
-        answers: [(200, "The service's identity."), LaunchService.noQuorum], result: .response(ServiceIdentity.self)
+        answers: [(200, "The service's identity.")], result: .response(ServiceIdentity.self)
       ) { request in
         try await brand.load()
         return WebResponse(ServiceIdentity(brand, origin: request.arrival.origin))
       },
-      Route(
-        .get, "/branding", access: .operations, listener: .admin, operation: "branding",
-        summary: "Returns the identity, the legal pages' versions and the languages.",
-        answers: [(200, "What has been set."), LaunchService.noQuorum], result: .response(BrandingReport.self)
-      ) { _ in
+      LaunchService.branding.route { _, _ in
         try await brand.read()
-        return WebResponse(BrandingReport(brand))
+        return BrandingReport(brand)
       },
-      Route(
-        .put, "/branding/identity", access: .operations, listener: .admin, operation: "setIdentity",
-        summary: "Sets the name, the tagline and the colours. A field that is left out returns to its default.",
-        body: .request(IdentitySettings.self),
-        answers: [
-          (200, "The identity is set."), LaunchService.malformed, (422, "The contrast is too low."),
-          LaunchService.noQuorum,
-        ], result: .response(BrandingReport.self), handler: set),
+      LaunchService.setIdentity.route { _, settings in try await set(settings) },
       Route(
         .get, "/branding/preview", access: .operations, listener: .admin, operation: "previewColors",
         summary: "Returns the themes and the contrast that two colours would give.",
         query: ["accent", "background"].map { RouteField($0, .string, isRequired: false, "As #rrggbb.") },
-        answers: [(200, "The preview."), LaunchService.malformed], result: .response(ThemePreview.self)
+        answers: [(200, "The preview.")], result: .response(ThemePreview.self)
       ) { request in
         let palette = Identity(try IdentitySettings(request: request.query)).palette
         return WebResponse(
@@ -45,8 +34,7 @@ struct IdentityRoutes {
     ]
   }
 
-  private func set(_ request: WebRequest) async throws -> WebResponse {
-    let settings = try IdentitySettings(request: request.json)
+  private func set(_ settings: IdentitySettings) async throws -> BrandingReport {
     for check in Identity(settings).palette.contrastChecks {
       guard let remedy = check.remedy else { continue }
       throw Problem(
@@ -54,6 +42,17 @@ struct IdentityRoutes {
         "\(check.subject) would have \(check.ratio):1, and the minimum is \(check.minimum):1. \(remedy)")
     }
     try await brand.update { $0.identity = settings }
-    return WebResponse(BrandingReport(brand))
+    return BrandingReport(brand)
   }
+}
+
+extension LaunchService {
+  public static let branding = Operation<NoContent, BrandingReport>(
+    .get, "/branding", access: .operations, listener: .admin, name: "branding",
+    summary: "Returns the identity, the legal pages' versions and the languages.", command: ["brand", "show"],
+    answers: [(200, "What has been set.")])
+  public static let setIdentity = Operation<IdentitySettings, BrandingReport>(
+    .put, "/branding/identity", access: .operations, listener: .admin, name: "setIdentity",
+    summary: "Sets the name, the tagline and the colours. A field that is left out returns to its default.",
+    command: ["brand", "set"], answers: [(200, "The identity is set."), (422, "The contrast is too low.")])
 }

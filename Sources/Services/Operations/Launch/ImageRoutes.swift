@@ -18,26 +18,16 @@ struct ImageRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .put, "/branding/images/{kind}", access: .operations, listener: .admin,
-        maxBodyBytes: UInt64(StillImage.maxUploadBytes), operation: "setBrandImage",
-        summary: "Sets the logo or the icon from a PNG, JPEG or WebP file.", body: .binary,
-        answers: [(200, "The image is set."), LaunchService.malformed, LaunchService.unusable, LaunchService.noQuorum],
-        result: .response(BrandingReport.self), handler: set),
-      Route(
-        .delete, "/branding/images/{kind}", access: .operations, listener: .admin, operation: "removeBrandImage",
-        summary: "Removes the logo or the icon.",
-        answers: [(200, "The image is removed."), LaunchService.malformed, LaunchService.noQuorum],
-        result: .response(BrandingReport.self)
-      ) { request in
+      LaunchService.setImage.route { request, _ in try await set(request) },
+      LaunchService.removeImage.route { request, _ in
         let kind = try Kind(request: request.parameter("kind"))
         try await brand.update { for image in kind.images { $0.images[image.rawValue] = nil } }
-        return WebResponse(BrandingReport(brand))
+        return BrandingReport(brand)
       },
     ]
   }
 
-  private func set(_ request: WebRequest) async throws -> WebResponse {
+  private func set(_ request: WebRequest) async throws -> BrandingReport {
     let images = try Kind(request: request.parameter("kind")).images
     try await converter.admit(or: Problem.busy("Too many images are being converted. Try again shortly.")) {
       let files = try await convert(request.body.collect(maxBytes: StillImage.maxUploadBytes), to: images)
@@ -46,7 +36,7 @@ struct ImageRoutes {
         for (image, name) in zip(images, names) { record.images[image.rawValue] = name }
       }
     }
-    return WebResponse(BrandingReport(brand))
+    return BrandingReport(brand)
   }
 
   private func convert(_ bytes: [UInt8], to images: [BrandImage]) async throws -> [[UInt8]] {
@@ -76,4 +66,14 @@ struct ImageRoutes {
     let side = image == .smallIcon ? 192 : 512
     return fit("\(side)/max(iw,ih)") + ",pad=\(side):\(side):-1:-1:color=black@0"
   }
+}
+
+extension LaunchService {
+  public static let setImage = Operation<NoContent, BrandingReport>(
+    .put, "/branding/images/{kind}", access: .operations, listener: .admin, name: "setBrandImage",
+    summary: "Sets the logo or the icon from a PNG, JPEG or WebP file.",
+    answers: [(200, "The image is set."), unusable], maxBodyBytes: UInt64(StillImage.maxUploadBytes), body: .binary)
+  public static let removeImage = Operation<NoContent, BrandingReport>(
+    .delete, "/branding/images/{kind}", access: .operations, listener: .admin, name: "removeBrandImage",
+    summary: "Removes the logo or the icon.", answers: [(200, "The image is removed.")])
 }

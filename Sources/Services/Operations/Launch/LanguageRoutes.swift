@@ -14,37 +14,21 @@ struct LanguageRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/branding/languages/{language}", access: .operations, listener: .admin, operation: "languageTemplate",
-        summary: "Returns every text as XLIFF, with the translations that the language already has.",
-        answers: [(200, "The template."), LaunchService.malformed, LaunchService.noQuorum],
-        result: .response(LanguageFile.self), handler: template),
-      Route(
-        .post, "/branding/languages", access: .operations, listener: .admin,
-        maxBodyBytes: UInt64(Translation.maxFileBytes), operation: "addLanguage",
-        summary: "Adds or replaces a language from an XLIFF 1.2 or 2.0 file.", body: .binary,
-        query: [RouteField("language", .string, isRequired: false, "The default is the file's target language.")],
-        answers: [(200, "It is offered."), LaunchService.malformed, LaunchService.unusable, LaunchService.noQuorum],
-        result: .response(LanguageReport.self), handler: add),
-      Route(
-        .delete, "/branding/languages/{language}", access: .operations, listener: .admin, operation: "removeLanguage",
-        summary: "Removes an uploaded language. English and German return to their built-in texts.",
-        answers: [
-          (204, "It is removed."), LaunchService.malformed, (404, "It was not uploaded."), LaunchService.noQuorum,
-        ],
-        handler: remove),
+      LaunchService.languageTemplate.route { request, _ in try await template(request) },
+      LaunchService.addLanguage.route { request, _ in try await add(request) },
+      LaunchService.removeLanguage.perform { request, _ in try await remove(request) },
     ]
   }
 
-  private func template(_ request: WebRequest) async throws -> WebResponse {
+  private func template(_ request: WebRequest) async throws -> LanguageFile {
     let tag = try Translation.canonical(request.parameter("language").text())
     try await brand.read()
     let texts = brand.texts(of: tag)
     let units = BuiltInTexts.english.map { XLIFF.Unit(source: $0, target: texts[$0] ?? "") }
-    return WebResponse(LanguageFile(language: tag, xliff: XLIFF.text(of: units, language: tag)))
+    return LanguageFile(language: tag, xliff: XLIFF.text(of: units, language: tag))
   }
 
-  private func add(_ request: WebRequest) async throws -> WebResponse {
+  private func add(_ request: WebRequest) async throws -> LanguageReport {
     let tag = try request.query.optional("language")?.text()
     let file = try await reader.read(request, maxBytes: Translation.maxFileBytes) { try Translation($0, language: tag) }
     let name = "\(world.entropy.uuid()).json"
@@ -56,14 +40,32 @@ struct LanguageRoutes {
     }
     var report = LanguageReport(file.language, of: brand)
     report.warnings = file.warnings
-    return WebResponse(report)
+    return report
   }
 
-  private func remove(_ request: WebRequest) async throws -> WebResponse {
+  private func remove(_ request: WebRequest) async throws {
     let tag = try Translation.canonical(request.parameter("language").text())
     try await brand.read()
     guard brand.record.languages[tag] != nil else { throw Problem.notFound("No file was uploaded for \(tag).") }
     try await brand.update { $0.languages[tag] = nil }
-    return WebResponse(204)
   }
+}
+
+extension LaunchService {
+  public static let languageTemplate = Operation<NoContent, LanguageFile>(
+    .get, "/branding/languages/{language}", access: .operations, listener: .admin, name: "languageTemplate",
+    summary: "Returns every text as XLIFF, with the translations that the language already has.",
+    command: ["language", "template"], answers: [(200, "The template.")])
+  public static let addLanguage = Operation<NoContent, LanguageReport>(
+    .post, "/branding/languages", access: .operations, listener: .admin, name: "addLanguage",
+    summary: "Adds or replaces a language from an XLIFF 1.2 or 2.0 file.", command: ["language", "add"],
+    query: [
+      RouteField(
+        "language", .string, isRequired: false, "The default is the file's target language.",
+        option: .named("--language", value: "TAG"))
+    ], answers: [(200, "It is offered."), unusable], maxBodyBytes: UInt64(Translation.maxFileBytes), body: .binary)
+  public static let removeLanguage = Operation<NoContent, NoContent>(
+    .delete, "/branding/languages/{language}", access: .operations, listener: .admin, name: "removeLanguage",
+    summary: "Removes an uploaded language. English and German return to their built-in texts.",
+    command: ["language", "remove"], answers: [(204, "It is removed."), (404, "It was not uploaded.")])
 }

@@ -8,8 +8,6 @@ import World
 /// Loop-bound.
 public final class LaunchService: Service {
   public static let tables = [SettingsTable.table, BrandFiles.table]
-  static let noQuorum = (503, "Too few nodes are up.")
-  static let malformed = (400, "The request is malformed.")
   static let unusable = (422, "The file cannot be used.")
 
   private let brand: Brand
@@ -30,14 +28,15 @@ public final class LaunchService: Service {
     [BackgroundJob("read_brand", every: .seconds(2)) { [brand] _ in try await brand.refresh() }]
   }
 
+  public static let checklist = Operation<NoContent, LaunchChecklist>(
+    .get, "/launch", access: .operations, listener: .admin, name: "launchChecklist",
+    summary: "Lists what the service still lacks before it can open.", command: ["launch"],
+    answers: [(200, "The checklist.")])
+
   public var routes: [Route] {
-    let checklist = Route(
-      .get, "/launch", access: .operations, listener: .admin, operation: "launchChecklist",
-      summary: "Lists what the service still lacks before it can open.",
-      answers: [(200, "The checklist."), Self.noQuorum], result: .response(LaunchChecklist.self)
-    ) { [brand, facts] _ in
+    let checklist = Self.checklist.route { [brand, facts] _, _ in
       try await brand.read()
-      return WebResponse(LaunchChecklist(brand, try await facts()))
+      return LaunchChecklist(brand, try await facts())
     }
     return [
       IdentityRoutes(brand: brand).routes, ImageRoutes(brand: brand, converter: converter, world: world).routes,

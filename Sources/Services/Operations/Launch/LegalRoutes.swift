@@ -1,7 +1,6 @@
 // Publishes the legal pages. No version is ever changed or deleted, because accounts name the ones they accepted.
 
 import Branding
-import HTTP
 import Web
 import World
 
@@ -14,43 +13,22 @@ struct LegalRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/branding/legal/{page}", access: .operations, listener: .admin, operation: "legalText",
-        summary: "Returns a version of the terms, privacy or contact page.",
-        query: [RouteField("version", .integer, isRequired: false, "The default is the newest.")],
-        answers: [(200, "The page."), LaunchService.malformed, (404, "No such version."), LaunchService.noQuorum],
-        result: .response(LegalText.self), handler: show),
-      upload(
-        .put, "/branding/legal/{page}", operation: "publishLegalText",
-        summary: "Publishes a Markdown file as a page's next version, if it has changed.", then: publish),
-      upload(
-        .post, "/branding/legal/{page}/previews", operation: "previewLegalText",
-        summary: "Renders a Markdown file without publishing it."
-      ) { _, _ in nil },
+      LaunchService.legalText.route { request, _ in try await show(request) },
+      LaunchService.publishLegalText.route { request, _ in try await upload(request, publishes: true) },
+      LaunchService.previewLegalText.route { request, _ in try await upload(request, publishes: false) },
     ]
   }
 
-  /// - Parameter store: returns the version.
-  private func upload(
-    _ method: HTTPMethod, _ path: String, operation: String, summary: String,
-    then store: @escaping (Markdown, LegalPage) async throws -> Int?
-  ) -> Route {
-    Route(
-      method, path, access: .operations, listener: .admin, maxBodyBytes: UInt64(Markdown.maxBytes),
-      operation: operation, summary: summary, body: .binary,
-      answers: [(200, "The page."), LaunchService.malformed, LaunchService.unusable, LaunchService.noQuorum],
-      result: .response(LegalText.self)
-    ) { request in
-      let page = try LegalPage(request: request.parameter("page"))
-      let text = try await reader.read(request, maxBytes: Markdown.maxBytes) {
-        try Markdown($0, keepsLineBreaks: page == .contact)
-      }
-      let version = try await store(text, page)
-      return WebResponse(LegalText(version: version, markdown: text.source, html: text.html, warnings: text.warnings))
+  private func upload(_ request: WebRequest, publishes: Bool) async throws -> LegalText {
+    let page = try LegalPage(request: request.parameter("page"))
+    let text = try await reader.read(request, maxBytes: Markdown.maxBytes) {
+      try Markdown($0, keepsLineBreaks: page == .contact)
     }
+    let version = publishes ? try await publish(text, as: page) : nil
+    return LegalText(version: version, markdown: text.source, html: text.html, warnings: text.warnings)
   }
 
-  private func show(_ request: WebRequest) async throws -> WebResponse {
+  private func show(_ request: WebRequest) async throws -> LegalText {
     let page = try LegalPage(request: request.parameter("page"))
     try await brand.read()
     let versions = brand.record.versions(of: page)
@@ -59,7 +37,7 @@ struct LegalRoutes {
     guard number <= versions.count else { throw Problem.notFound("The newest version is \(versions.count).") }
     let markdown = try await brand.text(ofFile: versions[number - 1].markdownFile)
     let html = try await brand.text(ofFile: versions[number - 1].htmlFile)
-    return WebResponse(LegalText(version: number, markdown: markdown, html: html))
+    return LegalText(version: number, markdown: markdown, html: html)
   }
 
   private func publish(_ text: Markdown, as page: LegalPage) async throws -> Int? {
@@ -78,4 +56,21 @@ struct LegalRoutes {
     }
     return brand.record.versions(of: page).firstIndex { $0.id == next.id }.map { $0 + 1 }
   }
+}
+
+extension LaunchService {
+  public static let legalText = Operation<NoContent, LegalText>(
+    .get, "/branding/legal/{page}", access: .operations, listener: .admin, name: "legalText",
+    summary: "Returns a version of the terms, privacy or contact page.", command: ["legal", "show"],
+    query: [
+      RouteField("version", .integer, isRequired: false, "The default is the newest.", option: .position("VERSION"))
+    ], answers: [(200, "The page."), (404, "No such version.")])
+  public static let publishLegalText = Operation<NoContent, LegalText>(
+    .put, "/branding/legal/{page}", access: .operations, listener: .admin, name: "publishLegalText",
+    summary: "Publishes a Markdown file as a page's next version, if it has changed.", command: ["legal", "publish"],
+    answers: [(200, "The page."), unusable], maxBodyBytes: UInt64(Markdown.maxBytes), body: .binary)
+  public static let previewLegalText = Operation<NoContent, LegalText>(
+    .post, "/branding/legal/{page}/previews", access: .operations, listener: .admin, name: "previewLegalText",
+    summary: "Renders a Markdown file without publishing it.", answers: [(200, "The page."), unusable],
+    maxBodyBytes: UInt64(Markdown.maxBytes), body: .binary)
 }
