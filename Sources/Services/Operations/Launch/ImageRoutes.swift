@@ -72,8 +72,10 @@ extension LaunchService {
   public static let setImage = Operation<NoContent, BrandingReport>(
     .put, "/branding/images/{kind}", access: .operations, listener: .admin, name: "setBrandImage",
     summary: "Sets the logo or the icon from a PNG, JPEG or WebP file.",
-    answers: [(200, "The image is set."), unusable], maxBodyBytes: UInt64(StillImage.maxUploadBytes), body: .binary)
+    answers: [(200, "The image is set."), (400, "The kind is neither logo nor icon."), unusable],
+    maxBodyBytes: UInt64(StillImage.maxUploadBytes), body: .binary)
   public static let removeImage = Operation<NoContent, BrandingReport>(
     .delete, "/branding/images/{kind}", access: .operations, listener: .admin, name: "removeBrandImage",
-    summary: "Removes the logo or the icon.", answers: [(200, "The image is removed.")])
+    summary: "Removes the logo or the icon.",
+    answers: [(200, "The image is removed."), (400, "The kind is neither logo nor icon.")])
 }

@@ -55,7 +55,7 @@ extension LaunchService {
   public static let languageTemplate = Operation<NoContent, LanguageFile>(
     .get, "/branding/languages/{language}", access: .operations, listener: .admin, name: "languageTemplate",
     summary: "Returns every text as XLIFF, with the translations that the language already has.",
-    command: ["language", "template"], answers: [(200, "The template.")])
+    command: ["language", "template"], answers: [(200, "The template."), (400, "It is no language tag.")])
   public static let addLanguage = Operation<NoContent, LanguageReport>(
     .post, "/branding/languages", access: .operations, listener: .admin, name: "addLanguage",
     summary: "Adds or replaces a language from an XLIFF 1.2 or 2.0 file.", command: ["language", "add"],
@@ -67,5 +67,6 @@ extension LaunchService {
   public static let removeLanguage = Operation<NoContent, NoContent>(
     .delete, "/branding/languages/{language}", access: .operations, listener: .admin, name: "removeLanguage",
     summary: "Removes an uploaded language. English and German return to their built-in texts.",
-    command: ["language", "remove"], answers: [(204, "It is removed."), (404, "It was not uploaded.")])
+    command: ["language", "remove"],
+    answers: [(204, "It is removed."), (400, "It is no language tag."), (404, "It was not uploaded.")])
 }

@@ -68,9 +68,11 @@ extension LaunchService {
   public static let publishLegalText = Operation<NoContent, LegalText>(
     .put, "/branding/legal/{page}", access: .operations, listener: .admin, name: "publishLegalText",
     summary: "Publishes a Markdown file as a page's next version, if it has changed.", command: ["legal", "publish"],
-    answers: [(200, "The page."), unusable], maxBodyBytes: UInt64(Markdown.maxBytes), body: .binary)
+    answers: [(200, "The page."), (400, "No such page."), unusable], maxBodyBytes: UInt64(Markdown.maxBytes),
+    body: .binary)
   public static let previewLegalText = Operation<NoContent, LegalText>(
     .post, "/branding/legal/{page}/previews", access: .operations, listener: .admin, name: "previewLegalText",
-    summary: "Renders a Markdown file without publishing it.", answers: [(200, "The page."), unusable],
+    summary: "Renders a Markdown file without publishing it.",
+    answers: [(200, "The page."), (400, "No such page."), unusable],
     maxBodyBytes: UInt64(Markdown.maxBytes), body: .binary)
 }
