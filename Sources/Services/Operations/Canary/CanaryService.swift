@@ -14,8 +14,6 @@ struct ProbeFailure: Error, CustomStringConvertible {
 /// There is nothing to try yet, which is no failure.
 struct NothingToProbe: Error {
   var reason: String
-
-  static let noSchema = NothingToProbe(reason: "the service tables are missing")
 }
 
 private final class Probe {
@@ -52,6 +50,7 @@ public final class CanaryService {
   private let world: World
   private let reading: RouteAccess
   private let isServing: () -> Bool
+  /// Nil until the node starts the service, which it does once the tables exist.
   private var timer: RepeatingTimer?
 
   /// - Parameters:
@@ -93,14 +92,10 @@ public final class CanaryService {
     do {
       try await probe.run()
       probe.record(failure: world.clock.now > deadline ? Self.late : nil, at: world.clock.now)
+    } catch let nothing as NothingToProbe {
+      probe.state = "waits: \(nothing.reason)"
     } catch {
-      let failure = error as? QueryFailure
-      let nothing = failure?.saysSchemaIsMissing == true ? .noSchema : error as? NothingToProbe
-      if let nothing {
-        probe.state = "waits: \(nothing.reason)"
-      } else {
-        probe.record(failure: failure?.message ?? "\(error)", at: world.clock.now)
-      }
+      probe.record(failure: (error as? QueryFailure)?.message ?? "\(error)", at: world.clock.now)
     }
   }
 
@@ -109,7 +104,7 @@ public final class CanaryService {
       CanaryReport.Probe(
         name: probe.name, count: probe.count, failures: probe.failures,
         budgetLeft: probe.budget.left(at: world.clock.now),
-        state: probe.state)
+        state: timer == nil ? "waits: the service tables are missing" : probe.state)
     }
     let objective =
       "\(ErrorBudget.objectivePercent)% succeed within \(Self.timeoutSeconds) s:"

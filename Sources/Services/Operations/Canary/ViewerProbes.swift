@@ -70,7 +70,6 @@ public final class ViewerProbes {
     }
     let answer = Answer(await serve(head, body))
     hasProfile = answer.problem != "no-profile"
-    if answer.problem == "no-keyspace" { throw NothingToProbe.noSchema }
     return answer
   }
 

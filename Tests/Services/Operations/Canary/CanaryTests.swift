@@ -27,7 +27,7 @@ import World
 
   /// Runs a canary for five seconds against an API that answers as told.
   /// - Returns: by probe, its count, failures and state.
-  private func watch(_ handler: @escaping Route.Handler) throws -> [String: String] {
+  private func watch(isStarted: Bool = true, _ handler: @escaping Route.Handler) throws -> [String: String] {
     let runner = EngineRunner(engine: bed.engine)
     let session = AvailableSession(session: Session(runner: runner, principal: .service("canary")), clock: loop.clock)
     let fields = ["profile_id", "video_id", "device"].map { RouteField($0, .string) }
@@ -47,7 +47,7 @@ import World
     let canary = CanaryService(
       store: StoreProbes(session: session, hostID: node, clock: loop.clock), viewer: viewer, world: loop.world,
       reading: .open, isServing: { true })
-    canary.start()
+    if isStarted { canary.start() }
     for _ in 0..<5 { loop.pass(.seconds(1)) }
     canary.stop()
     var lines: [String: String] = [:]
@@ -58,8 +58,9 @@ import World
     return lines
   }
 
-  @Test func nothingCountsWithoutTables() throws {
-    #expect(Set(try watch { _ in WebResponse(500) }.values) == ["0 0 waits: the service tables are missing"])
+  @Test func nothingCountsUntilTheTablesExistAndItIsStarted() throws {
+    let lines = try watch(isStarted: false) { _ in WebResponse(500) }
+    #expect(Set(lines.values) == ["0 0 waits: the service tables are missing"])
   }
 
   @Test func itFindsATitleThatItMayPlayAndKeepsToOnePlayback() throws {
