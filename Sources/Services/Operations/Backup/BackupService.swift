@@ -69,8 +69,10 @@ public final class BackupService: Service {
         return target
       }
     }
-    return [erasures] + (continuous?.jobs ?? [])
+    return [erasures]
   }
+
+  public var independentJobs: [BackgroundJob] { continuous?.jobs ?? [] }
 
   public var isOwing: Bool { continuous?.shipper.holdsUpLeaving() ?? false }
 
