@@ -7,6 +7,8 @@ import Web
 
 struct BackupReport: JobReport {
   static let path = BackupService.startJob.declaration.pattern
+  static let start = BackupService.startJob
+  static let poll = BackupService.showJob
   static let noun = "backup job"
   private static let barWidth = 16
 
