@@ -14,8 +14,6 @@ struct ProbeFailure: Error, CustomStringConvertible {
 /// There is nothing to try yet, which is no failure.
 struct NothingToProbe: Error {
   var reason: String
-
-  static let noSchema = NothingToProbe(reason: "the service tables are missing")
 }
 
 private final class Probe {
@@ -52,6 +50,7 @@ public final class CanaryService {
   private let world: World
   private let reading: RouteAccess
   private let isServing: () -> Bool
+  /// Nil until the node starts the service, which it does once the tables exist.
   private var timer: RepeatingTimer?
 
   /// - Parameters:
@@ -93,14 +92,10 @@ public final class CanaryService {
     do {
       try await probe.run()
       probe.record(failure: world.clock.now > deadline ? Self.late : nil, at: world.clock.now)
+    } catch let nothing as NothingToProbe {
+      probe.state = "waits: \(nothing.reason)"
     } catch {
-      let failure = error as? QueryFailure
-      let nothing = failure?.saysSchemaIsMissing == true ? .noSchema : error as? NothingToProbe
-      if let nothing {
-        probe.state = "waits: \(nothing.reason)"
-      } else {
-        probe.record(failure: failure?.message ?? "\(error)", at: world.clock.now)
-      }
+      probe.record(failure: (error as? QueryFailure)?.message ?? "\(error)", at: world.clock.now)
     }
   }
 
@@ -109,7 +104,7 @@ public final class CanaryService {
       CanaryReport.Probe(
         name: probe.name, count: probe.count, failures: probe.failures,
         budgetLeft: probe.budget.left(at: world.clock.now),
-        state: probe.state)
+        state: timer == nil ? "waits: the service tables are missing" : probe.state)
     }
     let objective =
       "\(ErrorBudget.objectivePercent)% succeed within \(Self.timeoutSeconds) s:"
@@ -123,16 +118,12 @@ extension CanaryService: Service {
 
   public func stop() { timer?.stop() }
 
-  public var routes: [Route] {
-    [
-      Route(
-        .get, "/canary", access: reading, listener: .admin, operation: "canary",
-        summary: "Returns the results of this node's canary probes since it started.",
-        answers: [(200, "One entry per probe.")],
-        result: .response(CanaryReport.self)
-      ) { _ in WebResponse(self.report) }
-    ]
-  }
+  public static let showReport = Operation<NoContent, CanaryReport>(
+    .get, "/canary", access: .operations, listener: .admin, name: "canary",
+    summary: "Returns the results of this node's canary probes since it started.", command: ["canary"],
+    answers: [(200, "One entry per probe.")])
+
+  public var routes: [Route] { [Self.showReport.route(access: reading) { _, _ in self.report }] }
 
   public var gauges: [ServiceGauge] {
     func family(_ name: String, _ help: String, _ value: (Probe) -> Int) -> [ServiceGauge] {
