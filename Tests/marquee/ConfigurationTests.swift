@@ -92,11 +92,6 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(try read(least).ofNode(at: nil) == read(least))
   }
 
-  /// Files of the last release are taken.
-  @Test func aRetiredKeyIsPassedOver() throws {
-    #expect(try read(least + "loops: 1\n") == read(least))
-  }
-
   @Test func valuesAreTaken() throws {
     let text =
       least + "  cql_port: 19042\nseeds: [127.0.0.2, '127.0.0.3:7001']\ndurability: group\nnum_tokens: 4\n"

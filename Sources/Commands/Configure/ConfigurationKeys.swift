@@ -133,9 +133,6 @@ extension ConfigurationKey {
     ] + Platform.settings.compactMap { $0.section }.map { ConfigurationSection(name: $0.name, comment: $0.comment) }
   }
 
-  /// Keys of earlier releases that mean nothing any more: their files are taken still.
-  static let retired: Set<String> = ["loops"]
-
   /// In the order of the file.
   public static var all: [ConfigurationKey] {
     top + listen + clientEncryption + adminEncryption + serverEncryption + logging + host + memory + limits

@@ -139,7 +139,7 @@ public struct ConfigurationReader {
     guard let key = format.keys.first(where: { $0.section == section && $0.name == entry.key }) else {
       let given = String(entry.key.unicodeScalars.prefix(100))
       let name = section.map { "\($0).\(given)" } ?? given
-      if ConfigurationKey.retired.contains(name) || problems.count > Self.maxProblems { return }
+      if problems.count > Self.maxProblems { return }
       return problem(entry.line, "unknown key \(name)\(hint(given))")
     }
     guard let budgetKey = key.budgetKey else { return set(key, from: entry) }
