@@ -51,11 +51,7 @@ import World
   @Test func expiredSignInsGoAPageAtATime() throws {
     for person in 1...210 { try signIn(person, daysAgo: 92) }
     try signIn(daysAgo: 89)
-    host.featureLevel = .four
     try start()
-    round()
-    #expect(devices.count == 211)
-    host.featureLevel = .newest
     round()
     #expect(devices.count == 11)
     round()

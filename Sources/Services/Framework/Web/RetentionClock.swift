@@ -24,10 +24,9 @@ final class RetentionClock {
 
   var isInDoubt: Bool { doubt != nil }
 
-  /// Since 1970. Nil while the time is in doubt, or without a quorum.
+  /// Since 1970. Nil while the time is in doubt.
   func trustedSeconds() async throws -> Int64? {
     var stored = try await RetentionProgress("clock", in: session)
-    guard !RequestContext.hasLackedQuorum else { return nil }
     let now = clock.wallSeconds
     if let last = stored.seconds, abs(now - last) > Self.toleranceSeconds, !hasPassedProbation(at: now) { return nil }
     if abs(now - (stored.seconds ?? 0)) >= Self.stepSeconds {

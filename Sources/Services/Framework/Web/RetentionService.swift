@@ -38,7 +38,8 @@ public final class RetentionService: Service {
   }
 
   private func apply(in round: JobRound) async throws {
-    guard host.featureLevel.allows(.retention), host.isInStep(for: .retention), !host.isMigrating else { return }
+    // A node whose clock is wrong has no live address.
+    guard host.liveAddress(of: host.hostID) != nil else { return }
     let instant = host.world.clock.now
     let rules = host.services.flatMap(\.retentionRules).filter {
       round.owns($0.table) && instant >= (idleUntil[$0.table] ?? instant)
@@ -58,11 +59,16 @@ public final class RetentionService: Service {
     }
     let keys = try await partitions(of: rule, after: progress.lastKey)
     let cutoff = nowSeconds - rule.days * Self.daySeconds - RetentionClock.toleranceSeconds
-    // A partition that fails is left to the next pass.
+    // A partition that fails is left to the next pass, but without a quorum the next round repeats this page.
+    var hasQuorum = true
     await round.each(keys) { key in
-      if !RequestContext.hasLackedQuorum { try await rule.remove(key, cutoff * 1000) }
+      guard hasQuorum else { return }
+      do { try await rule.remove(key, cutoff * 1000) } catch let failure as QueryFailure where failure.lacksReplicas {
+        hasQuorum = false
+        throw failure
+      }
     }
-    guard !RequestContext.hasLackedQuorum, !Task.isCancelled else { return }
+    guard hasQuorum, !Task.isCancelled else { return }
     progress.lastKey = keys.count < Self.partitionsPerRound ? nil : keys.last
     try await progress.save(in: session)
   }
