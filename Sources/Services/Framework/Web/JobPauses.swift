@@ -13,7 +13,7 @@ final class JobPauses {
   private let names: TableFollower<Set<String>>
 
   init(session: AvailableSession?, clock: any Clock) {
-    self.session = session
+    self.session = session?.acceptingOneReplica
     names = TableFollower(maxAge: .seconds(3), clock: clock)
   }
 
@@ -26,9 +26,8 @@ final class JobPauses {
 
   func read(sharedAge: Duration = .zero) async throws -> Set<String> {
     let found = try await names.refresh(sharedAge: sharedAge) { age in
-      let rows = try await ifTableExists {
-        try await session?.sharing(maxAge: age).execute("SELECT name FROM marquee.paused_jobs WHERE scope = 'all'")
-      }
+      let rows = try await session?.sharing(maxAge: age)
+        .execute("SELECT name FROM marquee.paused_jobs WHERE scope = 'all'")
       return Set(try (rows ?? Rows.none).map { try $0.required("name") as String })
     }
     return found ?? []

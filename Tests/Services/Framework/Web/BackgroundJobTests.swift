@@ -69,13 +69,13 @@ private final class Lines: LogSink {
   @Test func aPauseHoldsOnEveryNodeAndThroughARestart() throws {
     var rounds = 0
     let job = BackgroundJob("sweep", every: .seconds(1), isPausable: true) { _ in rounds += 1 }
-    let first = start(job)
-    pass(seconds: 2)
-    #expect(rounds == 2, "without the table nothing is paused")
     let replication = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
     for text in ServiceTable.statements(creating: JobService.tables, replication: replication) {
       #expect(bed.error(text) == "")
     }
+    let first = start(job)
+    pass(seconds: 2)
+    #expect(rounds == 2)
     try loop.run { try await first.pauses.set("sweep", isPaused: true) }
     let second = start(job)
     pass(seconds: 10)
