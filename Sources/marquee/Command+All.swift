@@ -22,6 +22,8 @@ extension Command {
     return nil
   }
 
+  private static var declaredCommands: [Command] { Platform.commands.map { $0.defaultCommand } }
+
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
       + [printSchemaCommand] + workCommands + repairCommands + backupCommands + [BackupExportCommand.command]
@@ -34,7 +36,7 @@ extension Command {
       + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands
       + simulatorCommands + scaleCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
-      + launchCommands + installCommands + Platform.commands.map { $0.command("the operation") }
+      + launchCommands + installCommands + declaredCommands
       + otherCommands + helpCommands
   }
 }

@@ -33,6 +33,13 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
     return operation.path(parameters) + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
   }
 
+  /// The same call, for a response that takes more or less time than usual.
+  public func allowing(_ time: Duration) -> Self {
+    var call = self
+    call.timeout = time
+    return call
+  }
+
   public func request(from client: APIClient, world: World) -> FetchRequest {
     guard let method = FetchMethod(rawValue: operation.method.rawValue) else {
       preconditionFailure("\(operation.name) has a method that no client sends")
@@ -47,6 +54,10 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
   /// - Parameter what: what a person is told that the node refused, such as "the filter".
   @discardableResult
   public func send(_ what: String, through client: APIClient, world: World) async throws -> Answer {
+    // An HTTP client would resolve such a path to another route.
+    if let dots = parameters.first(where: { $0 == "." || $0 == ".." }) {
+      throw UsageFailure(message: "\"\(dots)\" is not a valid name for \(what)")
+    }
     let request = request(from: client, world: world)
     let json =
       isOnce
@@ -64,6 +75,31 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
     let client = try APIClient(arguments, for: operation)
     return try RealLoop.run { try await send(what, through: client, world: $0) }
   }
+
+  /// Reads a node's state, for which a node on loopback needs no token. Every failure has the exit status 1.
+  /// - Parameter missing: what to say of a node that answers 404, such as "has no canary".
+  public func read(_ arguments: Arguments, missing: String? = nil) throws -> Answer {
+    let settings = try ConnectionSettings(arguments)
+    let connection = try settings.connection(to: operation.nodeListener)
+    let client = APIClient(connection, try settings.readingIdentity(for: connection), scope: operation.scope)
+    return try RealLoop.run { try await read(through: client, missing: missing, world: $0) }
+  }
+
+  func read(through client: APIClient, missing: String?, world: World) async throws -> Answer {
+    let connection = client.connection
+    let response = try await connection.send(request(from: client, world: world), world: world)
+    if response.status == 404, let missing {
+      throw CommandFailure("\(client.node) \(connection.portAdvice.map { "has no \(target); \($0)" } ?? missing)")
+    }
+    let json = try? JSON(parsing: response.body)
+    guard response.isSuccess, let json, let value = Output.apiValue(json) else {
+      let advice = client.advice(status: response.status) ?? json?["detail"]?.string
+      throw CommandFailure(
+        "\(client.node) returned HTTP \(response.status) for \(target);"
+          + " \(advice ?? "check that this is a node's \(connection.listener.name)")")
+    }
+    return Answer(value: value, json: json)
+  }
 }
 
 extension DeclaredOperation {
@@ -77,8 +113,12 @@ extension DeclaredOperation {
 extension APIClient {
   /// With the listener and the scope that the operation needs.
   public init(_ arguments: Arguments, for operation: OperationDeclaration) throws {
-    var scope = ""
-    if case .scope(let needed) = operation.access { scope = needed }
-    try self.init(arguments, scope: scope, listener: operation.listener == .admin ? .admin : .api)
+    try self.init(arguments, scope: operation.scope, listener: operation.nodeListener)
   }
+}
+
+extension OperationDeclaration {
+  /// Empty if it needs none.
+  fileprivate var scope: String { if case .scope(let scope) = access { scope } else { "" } }
+  fileprivate var nodeListener: NodeListener { listener == .admin ? .admin : .api }
 }

@@ -2,7 +2,6 @@
 
 import Base
 import CLI
-import LocalSystem
 import Web
 
 /// What a command was given, sorted into its operation's path, query and request.
@@ -16,6 +15,9 @@ public struct OperationArguments<Input: APIObject, Output: APIResponse> {
 
   /// A word of the command, from 0.
   public subscript(index: Int) -> String { arguments.words[index] }
+
+  /// The request, with the defaults of its type for the fields that were not given.
+  public var input: Input { Input(response: .object(members)) }
 
   /// Replaces or adds a field of the request.
   public mutating func set(_ name: String, to value: JSON) {
@@ -31,24 +33,29 @@ public struct OperationArguments<Input: APIObject, Output: APIResponse> {
 }
 
 extension DeclaredOperation {
+  /// For those of `Service.commands`.
+  public var defaultCommand: Command { command("the operation") }
+
   /// - Parameters:
   ///   - what: what a person is told that the node refused, such as "the filter".
   ///   - summary: if the operation's does not suit the command.
   ///   - positions: the names of the path's parameters in the usage, if not their own in upper case.
-  ///   - options: besides those of the fields.
+  ///   - options: besides those of the fields. One with a field's flag takes its place, and `run` reads it.
   ///   - run: without it, the request is sent and the response is shown as a table.
   public func command(
     _ what: String, summary: String? = nil, positions: [String]? = nil, options: [OptionRule] = [], notes: String = "",
     _ run: ((OperationArguments<Input, Output>) throws -> CommandResult)? = nil
   ) -> Command {
     let parameters = declaration.parameters
-    let requestFields = Input.requestFields.compactMap(CommandField.init)
-    let queryFields = declaration.query.compactMap(CommandField.init)
+    let requestFields = Input.requestFields.compactMap { CommandField($0, overrides: options) }
+    let queryFields = declaration.query.compactMap { CommandField($0, overrides: options) }
     let fields = requestFields + queryFields
+    let rules = fields.compactMap(\.rule)
+    let others = options.filter { option in !rules.contains { $0.name == option.name } }
     let names = (positions ?? parameters.map { $0.uppercased() }) + fields.compactMap(\.position)
     return .remote(
       declaration.command, summary ?? declaration.summary, positions: names,
-      options: fields.compactMap(\.rule) + options, notes: notes
+      options: rules + others, notes: notes
     ) { arguments in
       let words = Dictionary(zip(names, arguments.words)) { first, _ in first }
       var call = call()
@@ -71,9 +78,10 @@ private struct CommandField {
   private let kind: RouteField.Kind
   private(set) var rule: OptionRule?
   private(set) var position: String?
+  private var isOverridden = false
 
   /// Nil for a field that the command does not offer.
-  init?(_ field: RouteField) {
+  init?(_ field: RouteField, overrides: [OptionRule]) {
     name = field.name
     kind = field.kind
     var flag = "--" + field.name.replacing("_", with: "-")
@@ -88,7 +96,9 @@ private struct CommandField {
       value = placeholder ?? value
     case .derived: break
     }
-    rule = OptionRule(name: flag, value: value, help: field.note, isRequired: field.isRequired && value != nil)
+    let own = overrides.first { $0.name == flag }
+    isOverridden = own != nil
+    rule = own ?? OptionRule(name: flag, value: value, help: field.note, isRequired: field.isRequired && value != nil)
   }
 
   private static func placeholder(of kind: RouteField.Kind) -> String? {
@@ -104,13 +114,14 @@ private struct CommandField {
   }
 
   func value(in arguments: Arguments, words: [String: String]) throws -> JSON? {
+    guard !isOverridden else { return nil }
     let text = rule.flatMap { arguments.text($0.name) } ?? position.flatMap { words[$0] }
     return try text.map { try value(of: $0, as: kind) }
   }
 
   private func value(of text: String, as kind: RouteField.Kind) throws -> JSON {
-    func refusal(_ wanted: String) -> CommandFailure {
-      CommandFailure("\(rule?.name ?? position ?? name) must be \(wanted), not \(text)")
+    func refusal(_ wanted: String) -> UsageFailure {
+      UsageFailure(message: "\(rule?.name ?? position ?? name) must be \(wanted), not \(text)")
     }
     switch kind {
     case .boolean: return .bool(true)
@@ -136,7 +147,7 @@ private struct CommandField {
 
 extension CommandResult {
   /// A row for each item of a response's list, and a line for each other field.
-  fileprivate init(table json: JSON, fields: [RouteField]) {
+  init(table json: JSON, fields: [RouteField]) {
     func cell(_ value: JSON?) -> String { value.map { $0 == .null ? "" : CommandField.queryText($0) } ?? "" }
     var pairs: [[String]] = []
     var tables: [String] = []

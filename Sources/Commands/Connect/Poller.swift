@@ -43,6 +43,11 @@ public struct Poller {
     }
   }
 
+  /// Checks until the condition is true, for however long.
+  public func waitUntil(_ isMet: () async throws -> Bool) async throws {
+    _ = try await wait(for: { try await isMet() ? true : nil })
+  }
+
   /// - Returns: whether the condition came true within the limit.
   @discardableResult
   public func wait(within limit: Duration, until isMet: () async throws -> Bool) async throws -> Bool {

@@ -80,15 +80,19 @@ public struct Operation<Input: APIObject, Output: APIResponse>: DeclaredOperatio
   }
 
   /// For a handler that reads the request or builds the response itself, as for headers or a second status.
-  /// - Parameter access: if the node's settings change it.
-  public func rawRoute(access: RouteAccess? = nil, _ handler: @escaping Route.Handler) -> Route {
+  /// - Parameters:
+  ///   - access: if the node's settings change it.
+  ///   - failure: as `Route.failure`.
+  public func rawRoute(access: RouteAccess? = nil, failure: RouteBody? = nil, _ handler: @escaping Route.Handler)
+    -> Route
+  {
     let one = declaration
     return Route(
       one.method, one.pattern, access: access ?? one.access, listener: one.listener, maxBodyBytes: one.maxBodyBytes,
       priority: one.priority, operation: one.name, summary: one.summary,
       body: one.body ?? (Input.self == NoContent.self ? .none : .request(Input.self)), query: one.query,
       answers: one.answers, result: one.result ?? (Output.self == NoContent.self ? .none : .response(Output.self)),
-      handler: handler)
+      failure: failure, handler: handler)
   }
 
   public func route(access: RouteAccess? = nil, _ handler: @escaping (WebRequest, Input) async throws -> Output)
