@@ -3,6 +3,7 @@
 
 import Base
 import CLI
+import Connect
 import Glibc
 import LocalSystem
 import Node
@@ -250,14 +251,15 @@ struct Drill {
   private func wait(
     seconds: Int = Drill.patienceSeconds, until obstacle: () async throws -> String?
   ) async throws -> String? {
-    let deadline = world.clock.now + .seconds(seconds)
-    while let found = try await obstacle() {
-      for node in nodes where node.process.state == .stopped {
-        return "node \(node.number) has stopped: \(node.process.reason ?? "see \(node.process.log)")"
-      }
-      if world.clock.now >= deadline { return "\(found) after \(seconds) s" }
-      try await world.spawner.sleep(Self.pollInterval)
+    var found: String?
+    var death: String?
+    try await Poller(world, every: Self.pollInterval).wait(within: .seconds(seconds)) {
+      found = try await obstacle()
+      guard found != nil else { return true }
+      guard let node = nodes.first(where: { $0.process.state == .stopped }) else { return false }
+      death = "node \(node.number) has stopped: \(node.process.reason ?? "see \(node.process.log)")"
+      return true
     }
-    return nil
+    return death ?? found.map { "\($0) after \(seconds) s" }
   }
 }

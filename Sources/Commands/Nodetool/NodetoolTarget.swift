@@ -6,7 +6,6 @@ import Connect
 import LocalSystem
 import Node
 import Web
-import World
 
 struct NodetoolTarget {
   /// Cassandra stores these in tables. Marquee computes them or keeps them in the metadata log.
@@ -29,10 +28,12 @@ struct NodetoolTarget {
     }
     do {
       reader = APIClient(connection, try settings.readingIdentity(for: connection), scope: "operations")
-      node = NodeReport(response: try Self.send(.get, NodeReport.path, "its state", with: reader))
+      node = try RealLoop.run { [reader] in
+        try await NodeReporter.report.call().send("its state", through: reader, world: $0).value
+      }
       guard !node.releaseVersion.isEmpty else { throw CommandFailure("its response is invalid", problem: "not-found") }
     } catch let failure as CommandFailure {
-      let advice = failure.problem == "not-found" ? "; check that this is the admin listener of an upgraded node" : ""
+      let advice = failure.problem == "not-found" ? "; check that this is a node's admin listener" : ""
       throw NodetoolConnectionFailure(message: "Failed to connect to '\(connection.endpoint)' - \(failure)\(advice)")
     }
   }
@@ -40,26 +41,14 @@ struct NodetoolTarget {
   // MARK: Requests
 
   /// - Parameter what: names the request in an error.
-  func read<Report: APIObject>(_ path: String, _ what: String) throws -> Report {
-    Report(response: try Self.send(.get, path, what, with: reader))
+  func read<Report>(_ call: OperationCall<NoContent, Report>, _ what: String) throws -> Report {
+    try RealLoop.run { try await call.send(what, through: reader, world: $0).value }
   }
 
-  func ring() throws -> RingReport { try read(RingReport.path, "the ring") }
+  func ring() throws -> RingReport { try read(AdminRoutes.ring.call(), "the ring") }
 
-  /// Sends a request that needs an operator's token.
-  @discardableResult
-  func change(_ method: FetchMethod, _ path: String, body: (any APIObject)? = nil, _ what: String) throws -> JSON {
-    try Self.send(method, path, body: body, what, with: APIClient(arguments, scope: "operations", listener: .admin))
-  }
-
-  private static func send(
-    _ method: FetchMethod, _ path: String, body: (any APIObject)? = nil, _ what: String, with client: APIClient
-  ) throws -> JSON {
-    try RealLoop.run { world in
-      let headers = client.headers(world, type: body == nil ? nil : "application/json")
-      let request = FetchRequest(method, client.url(path), headers: headers, body: .request(body))
-      return try await client.send(request, what, world: world)
-    }
+  func statistics(of table: NodetoolTable) throws -> TableStatistics {
+    try read(TableRoutes.statistics.call(table.keyspace, table.name), table.name)
   }
 
   // MARK: Names, which are case-sensitive as in nodetool
@@ -105,8 +94,6 @@ struct NodetoolTarget {
 struct NodetoolTable: Hashable {
   var keyspace: String
   var name: String
-
-  var path: String { "/tables/\(Command.inPath(keyspace))/\(Command.inPath(name))" }
 
   static func all(in keyspace: NodeReport.KeyspaceLine) -> [Self] {
     keyspace.tables.map { Self(keyspace: keyspace.name, name: $0) }

@@ -1,5 +1,6 @@
 // The verb clientstats.
 
+import Connect
 import Node
 
 extension NodetoolVerb {
@@ -12,7 +13,7 @@ extension NodetoolVerb {
         byLoad, .unsupported("--all --by-protocol --client-options", "Query system_views.clients instead."),
       ]
     ) { invocation in
-      let report: ClientReport = try NodetoolTarget(invocation).read(ClientReport.path, "its clients")
+      let report = try NodetoolTarget(invocation).read(AdminRoutes.clients.call(), "its clients")
       return invocation.has(byLoad) ? loadLines(report) : connectionLines(report)
     }
   }

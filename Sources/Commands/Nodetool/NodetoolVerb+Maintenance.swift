@@ -1,6 +1,7 @@
 // The verbs that work on a node's files: flush, compact, cleanup, refreshsizeestimates and automatic compaction.
 
 import Base
+import Connect
 import LocalSystem
 import Node
 import Operate
@@ -67,7 +68,7 @@ extension NodetoolVerb {
       var body = AutoCompactionRequest.blank
       body.selection = selection
       body.isEnabled = isEnabled
-      try target.change(.put, "/node/auto-compaction", body: body, "automatic compaction")
+      try NodeControls.switchAutoCompaction.call(input: body).send("automatic compaction", target.arguments)
     }
     return []
   }

@@ -82,16 +82,15 @@ extension NodetoolVerb {
 
   private static func drain(_ invocation: NodetoolInvocation) throws -> [String] {
     let target = try NodetoolTarget(invocation)
-    try target.change(.post, "/node/drain", "the drain")
-    let client = try APIClient(target.arguments, scope: "operations", listener: .admin)
-    try RealLoop.run { world in
-      let deadline = world.clock.now + drainTimeout
-      while NodeReport(response: try await client.get(NodeReport.path, "its state", world: world)).mode != .drained {
-        guard world.clock.now < deadline else {
-          throw CommandFailure("\(client.node) is still draining; nodetool netstats shows DRAINED when it is done")
-        }
-        try await world.spawner.sleep(.milliseconds(50))
+    let client = try APIClient(target.arguments, for: NodeControls.drain.declaration)
+    let isDrained = try RealLoop.run { world in
+      try await NodeControls.drain.call().send("the drain", through: client, world: world)
+      return try await Poller(world, every: .milliseconds(50)).wait(within: drainTimeout) {
+        try await NodeReporter.report.call().send("its state", through: client, world: world).value.mode == .drained
       }
+    }
+    guard isDrained else {
+      throw CommandFailure("\(client.node) is still draining; nodetool netstats shows DRAINED when it is done")
     }
     return []
   }
@@ -99,7 +98,7 @@ extension NodetoolVerb {
   private static func switchCQL(_ invocation: NodetoolInvocation, isEnabled: Bool) throws -> [String] {
     var body = SwitchRequest.blank
     body.isEnabled = isEnabled
-    try NodetoolTarget(invocation).change(.put, "/node/cql", body: body, "the CQL listener")
+    try NodeControls.switchCQL.call(input: body).send("the CQL listener", NodetoolTarget(invocation).arguments)
     return []
   }
 
@@ -115,7 +114,7 @@ extension NodetoolVerb {
       }
       body.level = level
     }
-    try NodetoolTarget(invocation).change(.put, "/node/log-level", body: body, "the log level")
+    try NodeControls.setLogLevel.call(input: body).send("the log level", NodetoolTarget(invocation).arguments)
     return []
   }
 }

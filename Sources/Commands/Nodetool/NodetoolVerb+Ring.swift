@@ -41,8 +41,8 @@ extension NodetoolVerb {
   private static func endpoints(_ invocation: NodetoolInvocation) throws -> [String] {
     let target = try NodetoolTarget(invocation)
     let table = try target.table(invocation.words[1], in: invocation.words[0])
-    let path = "\(table.path)/replicas?key=\(Command.inPath(invocation.words[2]))"
-    let replicas: KeyReplicas = try target.read(path, "the replicas")
+    let call = TableRoutes.replicas.call(table.keyspace, table.name, query: ["key": invocation.words[2]])
+    let replicas = try target.read(call, "the replicas")
     let layout = try layout(invocation, target)
     return replicas.hostIDs.compactMap { id in layout.ring.lines.first { $0.hostID == id } }.map(layout.address)
   }

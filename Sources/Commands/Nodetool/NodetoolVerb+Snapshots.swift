@@ -6,6 +6,7 @@ import Connect
 import Data
 import LocalSystem
 import Node
+import Operate
 import Web
 import World
 
@@ -19,7 +20,7 @@ extension NodetoolVerb {
   private static let withoutExpiry = NodetoolOption("-nt --no-ttl", "Leaves out the snapshots that expire.")
   private static let allSnapshots = NodetoolOption("--all", "Removes all snapshots.")
   private static let olderThan = NodetoolOption("--older-than", value: "DURATION", "With --all: only older snapshots.")
-  private static let localSnapshots = "/snapshots?local=true"
+  private static let local: [String: String?] = ["local": "true"]
 
   static var snapshotVerbs: [NodetoolVerb] {
     [
@@ -50,7 +51,7 @@ extension NodetoolVerb {
     body.tables = selections
     body.timeToLiveSeconds = lifetime
     body.isLocal = true
-    let taken = SnapshotList(response: try target.change(.post, "/snapshots", body: body, "the snapshot"))
+    let taken = try SnapshotRoutes.take.call(input: body).send("the snapshot", target.arguments).value
     let name = taken.snapshots.first?.name ?? "?"
     let subject = invocation.text(tableList) ?? keyspaceList(invocation)
     let options = "skipFlush=\(invocation.has(skipFlush))" + (invocation.text(timeToLive).map { ", ttl=\($0)" } ?? "")
@@ -74,7 +75,7 @@ extension NodetoolVerb {
   }
 
   private static func listSnapshots(_ invocation: NodetoolInvocation) throws -> [String] {
-    let list: SnapshotList = try NodetoolTarget(invocation).read(localSnapshots, "the snapshots")
+    let list = try NodetoolTarget(invocation).read(SnapshotRoutes.list.call(query: local), "the snapshots")
     let shown = list.snapshots.filter { !invocation.has(withoutExpiry) || $0.expiresMilliseconds == nil }
     guard !shown.isEmpty else { return ["Snapshot Details: ", "There are no snapshots"] }
     let heads = [
@@ -104,14 +105,14 @@ extension NodetoolVerb {
       throw UsageFailure(message: "Specify either -t NAME, or --all with an optional --older-than.")
     }
     let target = try NodetoolTarget(invocation)
-    let list: SnapshotList = try target.read(localSnapshots, "the snapshots")
+    let list = try target.read(SnapshotRoutes.list.call(query: local), "the snapshots")
     var chosen = list.snapshots.filter { name == nil || $0.name == name }
     if let age {
       let now = try RealLoop.run { $0.clock.wallSeconds }
       chosen = chosen.filter { ($0.createdMilliseconds ?? .max) / 1000 < now - age }
     }
     for snapshot in try snapshots(chosen, within: Set(invocation.words)) {
-      try target.change(.delete, "/snapshots/\(Command.inPath(snapshot.name))?local=true", "the snapshot's removal")
+      try SnapshotRoutes.clear.call(snapshot.name, query: local).send("the snapshot's removal", target.arguments)
     }
     let which = name.map { "snapshot name [\($0)]" } ?? "[all snapshots]"
     let limit = age.map { " older than \($0) seconds." } ?? ""
@@ -139,10 +140,6 @@ extension NodetoolVerb {
     -> Int64?
   {
     guard let text = invocation.text(option) else { return nil }
-    let units: [Character: Int64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
-    guard let unit = text.last.flatMap({ units[$0] }), let count = Int32(text.dropLast()), count > 0 else {
-      throw UsageFailure(message: "\(option.names[0]) needs a duration such as 90s, 30m, 12h or 7d, not \(text)")
-    }
-    return Int64(count) * unit
+    return try Command.seconds(in: text, option: option.names[0])
   }
 }

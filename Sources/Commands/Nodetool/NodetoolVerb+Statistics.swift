@@ -34,7 +34,7 @@ extension NodetoolVerb {
     let target = try NodetoolTarget(invocation)
     let named = Set(try invocation.words.flatMap(target.tables(named:)))
     let tables = target.allTables.filter { invocation.words.isEmpty || named.contains($0) != invocation.has(exclude) }
-    let entries = try tables.map { NodetoolTableStats.Entry(table: $0, statistics: try target.read($0.path, $0.name)) }
+    let entries = try tables.map { NodetoolTableStats.Entry(table: $0, statistics: try target.statistics(of: $0)) }
     return NodetoolTableStats(entries: entries, isHumanReadable: invocation.has(.humanReadable)).lines
   }
 
@@ -42,7 +42,7 @@ extension NodetoolVerb {
     let target = try NodetoolTarget(invocation)
     let name = invocation.words.joined(separator: ".")
     return try (name.isEmpty ? target.allTables : target.tables(named: name)).flatMap { table -> [String] in
-      let statistics: TableStatistics = try target.read(table.path, table.name)
+      let statistics = try target.statistics(of: table)
       let columns = [
         HistogramColumn("Read Latency", statistics.reads), HistogramColumn("Write Latency", statistics.writes),
         HistogramColumn("SSTables", nil, unit: ""), HistogramColumn("Partition Size", nil, unit: "(bytes)"),

@@ -4,40 +4,37 @@ import Base
 import CLI
 import Connect
 import LocalSystem
+import Node
 import Web
 import World
 
 extension Command {
   public static var failuresCommand: Command {
-    .remote(
-      ["failures"], "Shows recent failed HTTP requests from all nodes.", positions: ["[ID]"],
-      options: [
-        OptionRule(name: "--limit", value: "N", help: "How many to show (default: \(FailureQuery.defaultLimit)).")
-      ],
+    FailureService.list.command(
+      "the failures", summary: "Shows recent failed HTTP requests from all nodes.", positions: ["[ID]"],
       notes:
         "ID is a request ID, an account ID or an account's email address. Without it, the newest failures are shown."
         + " The command needs no quorum. It exits with 1 if nothing is found for ID."
-    ) { arguments in
+    ) { given in
+      let arguments = given.arguments
       let limit = try arguments.integer("--limit", in: FailureQuery.limits, default: FailureQuery.defaultLimit)
-      let path = "\(FailureReport.path)?limit=\(limit)\(try failureFilter(arguments))"
-      let client = try APIClient(arguments, scope: "operations", listener: .admin)
-      let report = try RealLoop.run { world in
-        try await FailureSearch(client: client, path: path, world: world).run(limit: limit)
-      }
+      var call = given.call
+      if let word = arguments.words.first { call.query.merge(try failureFilter(word, arguments)) { $1 } }
+      let client = try APIClient(arguments, for: call.operation)
+      let report = try RealLoop.run { try await FailureSearch(client: client, call: call, world: $0).run(limit: limit) }
       let isMissing = report.failures.isEmpty && !arguments.words.isEmpty
       return CommandResult(report.json, lines: FailureText.lines(report), status: isMissing ? 1 : 0)
     }
   }
 
-  private static func failureFilter(_ arguments: Arguments) throws -> String {
-    guard let word = arguments.words.first else { return "" }
-    if FailureQuery.requestID(word) != nil { return "&request_id=\(word)" }
-    if let account = UUID(word) { return "&account=\(account)" }
+  private static func failureFilter(_ word: String, _ arguments: Arguments) throws -> [String: String?] {
+    if FailureQuery.requestID(word) != nil { return ["request_id": word] }
+    if let account = UUID(word) { return ["account": "\(account)"] }
     guard word.contains("@") else {
       throw UsageFailure(
         message: "ID must be a request ID (32 hexadecimal digits), an account ID (a UUID) or an email address")
     }
-    return "&account=\(inPath(try accountID(email: word, arguments)))"
+    return ["account": try accountID(email: word, arguments)]
   }
 
   static func accountID(email: String, _ arguments: Arguments) throws -> String {
@@ -51,11 +48,11 @@ private struct FailureSearch {
   private static let directTimeout = Duration.seconds(3)
 
   let client: APIClient
-  let path: String
+  let call: OperationCall<NoContent, FailureReport>
   let world: World
 
   func run(limit: Int) async throws -> FailureReport {
-    var report = FailureReport(response: try await client.get(path, "the failures", world: world))
+    var report = try await call.send("the failures", through: client, world: world).value
     let missing = report.nodes.filter { $0.problem != nil && mayAsk($0.address) }
     report.nodes.removeAll { node in missing.contains { $0.address == node.address } }
     let questions = missing.map { node -> () async -> FailureReport in { await askDirectly(node) } }
@@ -72,8 +69,10 @@ private struct FailureSearch {
   private func askDirectly(_ node: FailureReport.Source) async -> FailureReport {
     var connection = client.connection
     connection.endpoint = Endpoint(node.address, client.node.port)
-    var request = FetchRequest(.get, connection.url(path + "&local=true"), headers: client.headers(world))
-    request.allow(Self.directTimeout)
+    var call = call.allowing(Self.directTimeout)
+    call.query["local"] = "true"
+    var request = call.request(from: client, world: world)
+    request.url = connection.url(call.target)
     var outcome: String
     do {
       let response = try await connection.fetch(world).send(request, progress: nil)

@@ -6,47 +6,46 @@ import Connect
 import LocalSystem
 import Node
 import Web
-import World
 
 extension Command {
   public static var indexCommands: [Command] {
     [
-      .remote(["index", "list"], "Lists a node's indexes and views, and how far they are built.", listIndexes),
-      .remote(
-        ["index", "verify"], "Compares an index or a view with its table on one node.", positions: ["KEYSPACE.NAME"],
+      IndexRoutes.list.command("the indexes", summary: "Lists a node's indexes and views, and how far they are built.")
+      {
+        indexTable(try $0.send())
+      },
+      IndexRoutes.verify.command(
+        "the verification", summary: "Compares an index or a view with its table on one node.",
+        positions: ["KEYSPACE.NAME"],
         notes:
           "Each node indexes its own rows, so run it on every node. It adds the entries that are missing, and exits"
-          + " with 1 if there were any. Surplus entries do no harm, because queries check each one against its row.",
-        verifyIndex),
+          + " with 1 if there were any. Surplus entries do no harm, because queries check each one against its row."
+      ) { try verifyIndex($0.arguments) },
     ]
   }
 
-  private static func listIndexes(_ arguments: Arguments) throws -> CommandResult {
-    let json = try operate(.get, "/indexes", arguments, "the indexes")
-    let rows = IndexList(response: json).indexes.map { item in
+  private static func indexTable(_ list: OperationCall<NoContent, IndexList>.Answer) -> CommandResult {
+    let rows = list.value.indexes.map { item in
       [
         "\(item.keyspace).\(item.name)", item.isView ? "view" : "index", item.table,
         item.buildPercent.map { "building, \($0)%" } ?? "ready", RingText.size(item.diskBytes),
       ]
     }
     let heads = ["NAME", "KIND", "TABLE", "STATE", "ON DISK"]
-    return CommandResult(json, TextTable.text(heads, rows, orElse: "There are no indexes or views."))
+    return CommandResult(list.json, TextTable.text(heads, rows, orElse: "There are no indexes or views."))
   }
 
   private static func verifyIndex(_ arguments: Arguments) throws -> CommandResult {
     let names = (try? exactNames(arguments.words)) ?? []
     guard names.count == 2 else { throw UsageFailure(message: "expected KEYSPACE.NAME, not \"\(arguments.words[0])\"") }
-    let client = try APIClient(arguments, scope: "operations", listener: .admin)
-    let url = client.url("/indexes/\(inPath(names[0]))/\(inPath(names[1]))/verification")
+    let client = try APIClient(arguments, for: IndexRoutes.verify.declaration)
     let total = try RealLoop.run { world in
       var total = IndexVerification.blank
       repeat {
         var body = IndexVerificationRequest.blank
         body.after = total.next
-        let request = FetchRequest(
-          .post, url, headers: client.headers(world, type: "application/json"), body: .request(body),
-          timeout: .seconds(60))
-        let part = IndexVerification(response: try await client.send(request, "the verification", world: world))
+        let call = IndexRoutes.verify.call(names[0], names[1], input: body).allowing(.seconds(60))
+        let part = try await call.send("the verification", through: client, world: world).value
         total.rows += part.rows
         total.entries += part.entries
         total.missing += part.missing

@@ -27,9 +27,11 @@ extension Command {
           OptionRule(
             name: "--by", value: "UNIT", help: "A line for each node or machine (default: machine above 100 nodes).")
         ], status),
-      .remote(["ring"], "Shows the token ring, like nodetool ring.") { try show($0, \.ring) },
-      .remote(
-        ["doctor"], "Reviews a node's configuration for risks and suggests fixes.",
+      AdminRoutes.ring.command("the ring", summary: "Shows the token ring, like nodetool ring.") {
+        try show($0.arguments, \.ring)
+      },
+      AdminRoutes.security.command(
+        "the review", summary: "Reviews a node's configuration for risks and suggests fixes.",
         options: [OptionRule(name: "--security", help: "Runs the security review, which is also the default.")],
         notes:
           "GOOD needs no action. LOOK depends on your network or setup. OPEN means that an unauthenticated client"
@@ -38,8 +40,8 @@ extension Command {
       .remote(
         ["canary"], "Shows the results of a node's self-probes and their error budgets.",
         notes: "Exits with 1 if a probe is failing or has exceeded its error budget.", canary),
-      .remote(
-        ["schema", "apply"], "Creates the services' keyspace and tables, or upgrades them.",
+      NodeOperations.upgradeSchema.command(
+        "the schema", summary: "Creates the services' keyspace and tables, or upgrades them.",
         options: [OptionRule(name: "--dry-run", help: "Prints the statements without running them.")],
         notes:
           "The schema is that of the release that the node runs. Once the keyspace exists, the cluster adds missing"
@@ -68,16 +70,16 @@ extension Command {
   /// An external store may take a second for each table.
   public static let schemaTimeout = Duration.seconds(600)
 
-  private static func applySchema(_ arguments: Arguments) throws -> CommandResult {
-    let result = try operate(
-      arguments.has("--dry-run") ? .get : .post, "/schema", arguments, "the schema", timeout: schemaTimeout)
-    let changes = SchemaChanges(response: result)
+  private static func applySchema(_ given: OperationArguments<NoContent, SchemaChanges>) throws -> CommandResult {
+    let call = given.arguments.has("--dry-run") ? AdminRoutes.missingSchema.call() : given.call
+    let answer = try call.allowing(schemaTimeout).send("the schema", given.arguments)
+    let changes = answer.value
     let statements = changes.statements.map { "\($0);" }
     guard changes.obstacles.isEmpty else {
       Console.complain("schema apply: cannot apply the schema: \(changes.obstacles.joined(separator: "; "))")
-      return CommandResult(result, lines: statements, status: 1)
+      return CommandResult(answer.json, lines: statements, status: 1)
     }
-    return CommandResult(result, lines: statements.isEmpty ? ["-- the schema is up to date"] : statements)
+    return CommandResult(answer.json, lines: statements.isEmpty ? ["-- the schema is up to date"] : statements)
   }
 
   private static func status(_ arguments: Arguments) throws -> CommandResult {
@@ -88,7 +90,7 @@ extension Command {
       return grouping
     }
     var result = try show(arguments) { grouping.map($0.status(by:)) ?? $0.status }
-    // A node of an older release has no such route.
+    // The services' routes wait for their tables, and the ring must be shown meanwhile.
     guard let json = try? read(BackupStatus.path, arguments, { $0 }) else { return result }
     let text = BackupStatus(response: json).text
     guard !text.isEmpty else { return result }
@@ -99,15 +101,13 @@ extension Command {
   }
 
   private static func show(_ arguments: Arguments, _ text: (RingText) -> String) throws -> CommandResult {
-    let report = try read(RingReport.path, arguments, RingReport.init)
-    let ring = RingText(report: report)
+    let ring = RingText(report: try AdminRoutes.ring.call().read(arguments).value)
     return CommandResult(ring.json, text(ring))
   }
 
-  private static func review(_ arguments: Arguments) throws -> CommandResult {
-    let (json, findings) = try read(SecurityReview.path, arguments) { json in
-      SecurityReview(json).map { (json, $0.findings) }
-    }
+  private static func review(_ given: OperationArguments<NoContent, SecurityReview>) throws -> CommandResult {
+    let review = try given.call.read(given.arguments)
+    let findings = review.value.findings
     var text = ""
     for finding in findings {
       let state = finding.state.rawValue.uppercased()
@@ -115,7 +115,8 @@ extension Command {
       text += TextTable.wrapped(head, "\(finding.subject): \(finding.text)")
       if !finding.remedy.isEmpty { text += TextTable.wrapped("      ", finding.remedy) }
     }
-    return CommandResult(json, text, status: findings.contains { $0.state == .open || $0.state == .fail } ? 1 : 0)
+    return CommandResult(
+      review.json, text, status: findings.contains { $0.state == .open || $0.state == .fail } ? 1 : 0)
   }
 
   private static func canary(_ arguments: Arguments) throws -> CommandResult {

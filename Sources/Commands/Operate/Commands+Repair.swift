@@ -1,24 +1,24 @@
 // `marquee repair` and `marquee compact`.
 
 import CLI
+import Connect
 import Node
+import Web
 
 extension Command {
   public static var repairCommands: [Command] {
-    let positions = ["[KEYSPACE]", "[TABLE]"]
     let names = "Without KEYSPACE it covers all tables. As in CQL, names are case-insensitive unless in double quotes."
     return [
-      .remote(
-        ["repair"], "Compares the replicas of every range and sends them the rows they lack.", positions: positions,
-        options: [OptionRule(name: "--dry-run", help: "Counts the rows that differ, without changing anything.")],
+      RepairRoutes.start.command(
+        "the repair", summary: "Compares the replicas of every range and sends them the rows they lack.",
         notes:
           "One run repairs the whole cluster, driven by the node that you ask. Nodes also repair automatically."
           + " \(names) With a replica down, the live ones are still reconciled, but the range counts as not repaired."
           + " Exits with 1 if a range was not repaired, and with 2 for an unknown name."
           + " After Ctrl-C the repair goes on.",
         repair),
-      .remote(
-        ["compact"], "Removes dead data from one node's disk now.", positions: positions,
+      CompactionRoutes.start.command(
+        "the compaction", summary: "Removes dead data from one node's disk now.",
         notes:
           "Only the node that you ask is compacted. Nodes also compact automatically. \(names) A tombstone is purged"
           + " only after a repair that began at least gc_grace_seconds after it was written. Exits with 1 if some data"
@@ -27,15 +27,18 @@ extension Command {
     ]
   }
 
-  private static func repair(_ arguments: Arguments) throws -> CommandResult {
-    var request = RepairRequest.blank
-    request.selection = try tableSelection(arguments.words)
-    request.isDryRun = arguments.has("--dry-run")
-    return try JobWatch<RepairReport>.run(request, arguments).result(isDryRun: request.isDryRun)
+  private static func repair(_ given: OperationArguments<RepairRequest, RepairProgress>) throws -> CommandResult {
+    var request = given.input
+    request.selection = try tableSelection(given.arguments.words)
+    return try JobWatch<RepairReport>.run(request, given.arguments).result(isDryRun: request.isDryRun)
   }
 
-  private static func compact(_ arguments: Arguments) throws -> CommandResult {
-    let report = try JobWatch<CompactionReport>.run(try tableSelection(arguments.words), arguments)
+  private static func compact(_ given: OperationArguments<CompactionRequest, CompactionProgress>) throws
+    -> CommandResult
+  {
+    var request = given.input
+    request.selection = try tableSelection(given.arguments.words)
+    let report = try JobWatch<CompactionReport>.run(request, given.arguments)
     for omission in report.omissions { Console.complain("compact: \(omission)") }
     return report.result
   }

@@ -6,33 +6,28 @@ import Connect
 import LocalSystem
 import Node
 import Web
-import World
 
 extension Command {
   public static var snapshotCommands: [Command] {
-    let local = OptionRule(name: "--local", help: "Only the node that you ask, instead of every node.")
-    return [
-      .remote(
-        ["snapshot", "take"], "Takes a snapshot of the data on every node.", positions: ["[KEYSPACE]", "[TABLE]"],
+    [
+      SnapshotRoutes.take.command(
+        "the snapshot", summary: "Takes a snapshot of the data on every node.", positions: ["[KEYSPACE]", "[TABLE]"],
         options: [
-          OptionRule(name: "--name", value: "NAME", help: "The default is the time in milliseconds since 1970."),
-          OptionRule(
-            name: "--ttl", value: "DURATION", help: "Removes it after this time, such as 90s, 30m, 12h or 7d."),
-          local,
+          OptionRule(name: "--ttl", value: "DURATION", help: "Removes it after this time, such as 90s, 30m, 12h or 7d.")
         ],
         notes:
           "A snapshot is made of hard links on the node's own disk, so it is no backup. Without KEYSPACE it covers all"
           + " tables. Exits with 1 if a node has not taken it.",
         takeSnapshot),
-      .remote(
-        ["snapshot", "list"], "Lists the snapshots and their disk use.", positions: ["[NAME]"], options: [local],
+      SnapshotRoutes.list.command(
+        "the snapshot", summary: "Lists the snapshots and their disk use.", positions: ["[NAME]"],
         notes:
           "With NAME it also lists that snapshot's tables. ON DISK counts the files that live data no longer shares."
           + " Exits with 1 if a node did not answer.",
         listSnapshots),
-      .remote(
-        ["snapshot", "clear"], "Removes a snapshot from every node.", positions: ["[NAME]"],
-        options: [OptionRule(name: "--all", help: "Removes all snapshots, including automatic ones."), local],
+      SnapshotRoutes.clearAll.command(
+        "the snapshot", summary: "Removes a snapshot from every node.", positions: ["[NAME]"],
+        options: [OptionRule(name: "--all", help: "Removes all snapshots, including automatic ones.")],
         notes: "Exits with 1 if a node has not removed it.", clearSnapshots),
       .remote(
         ["snapshot", "restore"], "Copies a table from a snapshot into a new table, or into the table itself.",
@@ -49,19 +44,18 @@ extension Command {
     ]
   }
 
-  private static func takeSnapshot(_ arguments: Arguments) throws -> CommandResult {
-    var request = SnapshotRequest.blank
-    request.isLocal = arguments.has("--local")
+  private static func takeSnapshot(_ given: OperationArguments<SnapshotRequest, SnapshotList>) throws -> CommandResult {
+    let arguments = given.arguments
+    var request = given.input
     if !arguments.words.isEmpty { request.tables = [try tableSelection(arguments.words)] }
-    request.name = arguments.text("--name")
-    request.timeToLiveSeconds = try arguments.text("--ttl").map(seconds(ttl:))
-    let report = try askSnapshots(.post, "/snapshots", request, arguments)
+    request.timeToLiveSeconds = try arguments.text("--ttl").map { try seconds(in: $0, option: "--ttl") }
+    let report = try askSnapshots(SnapshotRoutes.take.call(input: request), arguments)
     return report.result(report.taken)
   }
 
-  private static func listSnapshots(_ arguments: Arguments) throws -> CommandResult {
-    var report = try askSnapshots(.get, "/snapshots" + localQuery(arguments), nil, arguments)
-    guard let name = arguments.words.first else { return report.result(report.overview) }
+  private static func listSnapshots(_ given: OperationArguments<NoContent, SnapshotList>) throws -> CommandResult {
+    var report = try askSnapshots(given.call, given.arguments)
+    guard let name = given.arguments.words.first else { return report.result(report.overview) }
     report.keep(only: name)
     guard !report.list.snapshots.isEmpty || !report.list.failures.isEmpty else {
       throw CommandFailure("there is no snapshot \(name); see the names with `marquee snapshot list`", status: 2)
@@ -69,15 +63,15 @@ extension Command {
     return report.result(report.details)
   }
 
-  private static func clearSnapshots(_ arguments: Arguments) throws -> CommandResult {
+  private static func clearSnapshots(_ given: OperationArguments<NoContent, SnapshotList>) throws -> CommandResult {
+    let arguments = given.arguments
     let name = arguments.words.first
     guard arguments.has("--all") == (name == nil), name != "" else {
       throw UsageFailure(message: "give either a snapshot's NAME or --all")
     }
-    // An HTTP client would resolve such a path to another route.
     guard name?.hasPrefix(".") != true else { throw UsageFailure(message: "no snapshot's name begins with a dot") }
-    let path = name.map { "/snapshots/\(inPath($0))" } ?? "/snapshots"
-    let report = try askSnapshots(.delete, path + localQuery(arguments), nil, arguments)
+    let call = name.map { SnapshotRoutes.clear.call($0, query: given.call.query) } ?? given.call
+    let report = try askSnapshots(call, arguments)
     return report.result(report.cleared)
   }
 
@@ -102,29 +96,18 @@ extension Command {
     return report.result
   }
 
-  private static func localQuery(_ arguments: Arguments) -> String { arguments.has("--local") ? "?local=true" : "" }
-
-  private static func seconds(ttl text: String) throws(UsageFailure) -> Int64 {
+  /// Reads a duration such as `12h`.
+  public static func seconds(in text: String, option: String) throws(UsageFailure) -> Int64 {
     let units: [Character: Int64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
     guard let unit = text.last.flatMap({ units[$0] }), let count = Int32(text.dropLast()), count > 0 else {
-      throw UsageFailure(message: "--ttl needs a duration such as 90s, 30m, 12h or 7d, not \"\(text)\"")
+      throw UsageFailure(message: "\(option) needs a duration such as 90s, 30m, 12h or 7d, not \"\(text)\"")
     }
     return Int64(count) * unit
   }
 
-  private static func askSnapshots(
-    _ method: FetchMethod, _ path: String, _ body: SnapshotRequest?, _ arguments: Arguments
-  ) throws -> SnapshotReport {
-    let client = try APIClient(arguments, scope: "operations", listener: .admin)
-    let json = try RealLoop.run { world in
-      let request = FetchRequest(
-        method, client.url(path), headers: client.headers(world, type: body == nil ? nil : "application/json"),
-        body: .request(body), timeout: .seconds(60))
-      return try await client.send(request, "the snapshot", world: world)
-    }
-    guard json["snapshots"] != nil else {
-      throw CommandFailure("\(client.node) returned an invalid response; check that this is a node's admin listener")
-    }
-    return SnapshotReport(list: SnapshotList(response: json))
+  private static func askSnapshots(_ call: OperationCall<some APIObject, SnapshotList>, _ arguments: Arguments) throws
+    -> SnapshotReport
+  {
+    SnapshotReport(list: try call.allowing(.seconds(60)).send("the snapshot", arguments).value)
   }
 }

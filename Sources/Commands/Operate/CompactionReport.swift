@@ -6,7 +6,8 @@ import Node
 import Web
 
 public struct CompactionReport: JobReport {
-  public static let path = "/compactions"
+  public static let start = CompactionRoutes.start
+  public static let poll = CompactionRoutes.progress
   public static let noun = "compaction"
   private static let printedFields = ["tables", "bytes_before", "bytes_after", "tombstones_purged"]
 

@@ -12,10 +12,9 @@ import World
 public struct Departure {
   private static let pollInterval = Duration.milliseconds(200)
   private static let confirmationTimeout = Duration.seconds(10)
-  /// In the refusal of every release.
   private static let moveInProgress = "change is in progress"
   /// The node that is asked may learn of a move a moment after the node that refused it.
-  private static let maxUnexplainedRefusals = 10
+  private static let refusalPatience = Duration.seconds(2)
 
   private let client: APIClient
   /// Nobody is to leave: it is only said what would be.
@@ -40,10 +39,7 @@ public struct Departure {
 
   /// - Throws: with the cause, where the node does not report its ring.
   public func ring(_ world: World) async throws -> RingReport {
-    guard let report = RingReport(try await client.get(RingReport.path, "the ring", world: world)) else {
-      throw CommandFailure("\(client.node) returned an invalid ring; check that this is a node's admin listener")
-    }
-    return report
+    try await AdminRoutes.ring.call().send("the ring", through: client, world: world).value
   }
 
   static func result(removed addresses: [String]) -> CommandResult {
@@ -61,29 +57,29 @@ public struct Departure {
       try await retire(world, "local")
       var isAnnounced = false
       var notes = WaitingNotes()
-      while let report = await probe.ring(client.connection) {
+      let poller = Poller(world, every: Self.pollInterval)
+      try await poller.waitUntil {
+        guard let report = await probe.ring(client.connection) else { return true }
         guard let own = report.lines.first(where: { $0.state == .leaving && $0.hostID == report.hostID }) else {
           throw CommandFailure("\(client.node) is no longer leaving; see its log")
         }
         if !isAnnounced { Console.out("\(own.address) is leaving: streaming its data to the other nodes\n") }
         isAnnounced = true
         notes.tell(report, world)
-        try await world.spawner.sleep(Self.pollInterval)
+        return false
       }
       // It has stopped. Whether that was the end, the others know, or will in a moment.
-      let leaving = before.lines.first { $0.hostID == before.hostID }
-      let deadline = world.clock.now + Self.confirmationTimeout
-      while world.clock.now < deadline {
+      let hasLeft = try await poller.wait(within: Self.confirmationTimeout) {
         for other in before.lines where other.isUp && other.hostID != before.hostID {
           var sameSettings = client.connection
           sameSettings.endpoint.host = other.address
-          guard let report = await probe.ring(peers[other.address] ?? sameSettings),
-            !report.lines.contains(where: { $0.hostID == before.hostID })
-          else { continue }
-          return Self.result(removed: [leaving?.address ?? client.node.host])
+          let report = await probe.ring(peers[other.address] ?? sameSettings)
+          if report?.lines.contains(where: { $0.hostID == before.hostID }) == false { return true }
         }
-        try await world.spawner.sleep(Self.pollInterval)
+        return false
       }
+      let leaving = before.lines.first { $0.hostID == before.hostID }
+      if hasLeft { return Self.result(removed: [leaving?.address ?? client.node.host]) }
       throw CommandFailure(
         "\(client.node) stopped responding, and no other node confirms that it has left; if `marquee status` on"
           + " another node still lists it, start it again"
@@ -108,24 +104,23 @@ public struct Departure {
       let hosts = Set(lines.map(\.hostID))
       let selectors = targets.map(\.selector).joined(separator: ",")
       if isTrial { return try await tryOut(world, Array(hosts), report, as: selectors) }
-      try await ask(world, selectors, under: isForced ? "lost-members" : "members")
+      try await ask(world, isForced ? NodeOperations.abandonMembers : NodeOperations.removeMembers, selectors)
       let subject = NodeNames(lines).text
       Console.out("\(subject) \(lines.count == 1 ? "is" : "are") leaving: streaming data from the other replicas\n")
       var notes = WaitingNotes()
-      while true {
+      return try await Poller(world, every: Self.pollInterval).wait {
         guard let report = await probe.ring(client.connection) else {
           throw CommandFailure(
             "\(client.node) stopped responding; run `marquee status` on another node to see the result")
         }
         let left = report.lines.filter { hosts.contains($0.hostID) }
-        if left.isEmpty { break }
+        if left.isEmpty { return Self.result(removed: lines.map(\.address)) }
         if left.contains(where: { $0.state != .leaving }) {
           throw CommandFailure("\(subject) did not leave; see the nodes' logs")
         }
         notes.tell(report, world)
-        try await world.spawner.sleep(Self.pollInterval)
+        return nil
       }
-      return Self.result(removed: lines.map(\.address))
     }
   }
 
@@ -134,7 +129,7 @@ public struct Departure {
   public func tryOut(_ world: World, _ hosts: [String], _ report: RingReport, as selectors: String? = nil) async throws
     -> CommandResult
   {
-    try await ask(world, selectors ?? hosts.joined(separator: ","), .get)
+    try await ask(world, NodeOperations.tryRemoval, selectors ?? hosts.joined(separator: ","))
     let ring = RingText(report: report)
     return CommandResult(ring.sharesJSON(without: Set(hosts)), ring.shares(without: Set(hosts)))
   }
@@ -142,33 +137,29 @@ public struct Departure {
   /// Asks live nodes to leave. Another retirement takes them along only while it streams, so this waits for that.
   /// - Parameter hosts: as for `ask`.
   public func retire(_ world: World, _ hosts: String) async throws {
-    var unexplained = 0
+    var unexplainedSince: Instant?
     var isAnnounced = false
-    while true {
+    try await Poller(world, every: Self.pollInterval).waitUntil {
       do {
-        return try await ask(world, hosts)
+        try await ask(world, NodeOperations.removeMembers, hosts)
+        return true
       } catch let failure as CommandFailure where failure.message.contains(Self.moveInProgress) {
         let others = try await ring(world).lines.filter { $0.state != .normal }
         if others.isEmpty || !others.allSatisfy({ $0.state == .leaving && $0.isUp }) {
-          unexplained += 1
-          guard unexplained < Self.maxUnexplainedRefusals else { throw failure }
-        } else if !isAnnounced {
-          Console.out("waiting for the retirement of \(NodeNames(others).text), which is under way\n")
-          isAnnounced = true
+          if let unexplainedSince, world.clock.now - unexplainedSince >= Self.refusalPatience { throw failure }
+          unexplainedSince = unexplainedSince ?? world.clock.now
+          return false
         }
-        try await world.spawner.sleep(Self.pollInterval)
+        unexplainedSince = nil
+        if !isAnnounced { Console.out("waiting for the retirement of \(NodeNames(others).text), which is under way\n") }
+        isAnnounced = true
+        return false
       }
     }
   }
 
-  /// - Parameters:
-  ///   - hosts: host ids with commas between, or `local`.
-  ///   - method: GET has only the checks made.
-  ///   - folder: of the path: `lost-members` for who is lost for good.
-  private func ask(
-    _ world: World, _ hosts: String, _ method: FetchMethod = .delete, under folder: String = "members"
-  ) async throws {
-    let request = FetchRequest(method, client.url("/\(folder)/\(hosts)"), headers: client.headers(world))
-    _ = try await client.send(request, "the removal", world: world)
+  /// - Parameter hosts: host ids with commas between, or `local`.
+  private func ask(_ world: World, _ operation: Operation<NoContent, NoContent>, _ hosts: String) async throws {
+    try await operation.call(hosts).send("the removal", through: client, world: world)
   }
 }

@@ -5,6 +5,7 @@ import Base
 import Connect
 import Crypto
 import Node
+import Web
 import World
 
 /// Sends OPTIONS (native protocol v4, spec section 4.1.3) and waits for SUPPORTED.
@@ -86,26 +87,26 @@ public struct Probe {
 
   /// Whether anything at all comes back from the HTTP address.
   public func answersHTTP(_ api: Connection) async -> Bool {
-    await get("/health", api) != nil
+    await get(NodeOperations.health, api) != nil
   }
 
   /// Whether the admin endpoint says that the node is well.
   public func isHealthy(_ admin: Connection) async -> Bool {
-    await get("/health", admin)?.status == 200
+    await get(NodeOperations.adminHealth, admin)?.status == 200
   }
 
   /// The cluster as the node sees it; nil if it does not answer.
   public func ring(_ admin: Connection) async -> RingReport? {
     let headers = identity.headers(scope: "operations", world)
-    guard let response = await get(RingReport.path, admin, headers), response.isSuccess,
+    guard let response = await get(AdminRoutes.ring, admin, headers), response.isSuccess,
       let json = try? JSON(parsing: response.body)
     else { return nil }
-    return RingReport(json)
+    return RingReport.apiValue(json)
   }
 
   /// Empty if the node does not answer.
   public func metrics(_ admin: Connection) async -> [UInt8] {
-    await get("/metrics", admin, identity.headers(scope: "metrics", world))?.body ?? []
+    await get(NodeOperations.metrics, admin, identity.headers(scope: "metrics", world))?.body ?? []
   }
 
   /// One of the node's metrics that has no labels; nil if it does not answer.
@@ -116,8 +117,11 @@ public struct Probe {
     return line.flatMap { Int(String(decoding: $0.dropFirst(head.count), as: UTF8.self)) }
   }
 
-  private func get(_ path: String, _ connection: Connection, _ headers: [FetchHeader] = []) async -> FetchResponse? {
-    try? await connection.fetch(world).send(
-      FetchRequest(.get, connection.url(path), headers: headers, connectTimeout: .seconds(1), timeout: .seconds(2)))
+  private func get(_ operation: some DeclaredOperation, _ connection: Connection, _ headers: [FetchHeader] = []) async
+    -> FetchResponse?
+  {
+    let url = connection.url(operation.call().target)
+    return try? await connection.fetch(world).send(
+      FetchRequest(.get, url, headers: headers, connectTimeout: .seconds(1), timeout: .seconds(2)))
   }
 }

@@ -6,7 +6,8 @@ import Node
 import Web
 
 public struct RepairReport: JobReport {
-  public static let path = "/repairs"
+  public static let start = RepairRoutes.start
+  public static let poll = RepairRoutes.progress
   public static let noun = "repair"
   private static let printedFields = [
     "ranges", "ranges_repaired", "rows_compared", "rows_differing", "rows_sent", "bytes_sent", "failures",

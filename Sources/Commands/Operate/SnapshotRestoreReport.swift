@@ -6,7 +6,8 @@ import Node
 import Web
 
 struct SnapshotRestoreReport: JobReport {
-  static let path = "/snapshot-restores"
+  static let start = SnapshotRoutes.restore
+  static let poll = SnapshotRoutes.restoreProgress
   static let noun = "restore"
   private static let printedFields = ["table", "rows", "missing_percent", "warnings", "notes", "failure"]
 

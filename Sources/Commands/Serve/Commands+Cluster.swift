@@ -341,7 +341,8 @@ struct ClusterCommands {
       var failures = 0
       for (node, configuration) in zip(nodes, configurations) {
         let listen = configuration.listen
-        if let obstacle = try await waitForAnswer(node, among: nodes, configuration, probe: probe, deadline: deadline) {
+        let start = try await waitForAnswer(node, among: nodes, configuration, probe: probe, deadline: deadline)
+        if case .failed(let obstacle) = start {
           failures += 1
           say("node \(node): \(obstacle)\n  its log: \(layout.process(node).log)")
         } else {
@@ -367,9 +368,9 @@ struct ClusterCommands {
     var joining: Set<String> = []
     var notes = WaitingNotes()
     for admin in configurations.map(\.adminConnection) {
-      while true {
+      try await Poller(probe.world, every: Self.pollInterval).waitUntil {
         let report = await probe.ring(admin)
-        if report?.addressesUp.isSuperset(of: wanted) == true { break }
+        if report?.addressesUp.isSuperset(of: wanted) == true { return true }
         for node in running where layout.process(node).state == .stopped {
           throw CommandFailure("node \(node) \(end(node))")
         }
@@ -386,41 +387,46 @@ struct ClusterCommands {
             (["\(admin.endpoint) does not see all of \(wanted.sorted().joined(separator: ", ")) up\(trouble ?? "")"]
               + (report?.seedTroubles ?? [])).joined(separator: "\n  seed "))
         }
-        try await probe.world.spawner.sleep(Self.pollInterval)
+        return false
       }
     }
   }
 
-  /// Nil once the node answers; else what keeps it from that.
+  private enum Start {
+    case ready
+    case failed(String)
+  }
+
   private func waitForAnswer(
     _ node: Int, among started: [Int], _ configuration: Configuration, probe: Probe, deadline: Instant
-  ) async throws -> String? {
+  ) async throws -> Start {
     let listen = configuration.listen
     // Who it waits for may be starting itself.
     let patience = probe.world.clock.now + Self.joinPatience
-    while true {
+    return try await Poller(probe.world, every: Self.pollInterval).wait { () -> Start? in
       switch layout.process(node).state {
-      case .stopped: return end(node)
-      case .paused: return "is paused; run marquee cluster resume \(node)"
+      case .stopped: return .failed(end(node))
+      case .paused: return .failed("is paused; run marquee cluster resume \(node)")
       case .running: break
       }
       // Whoever else has these ports would answer too: what counts is whose data it has.
       let report = await probe.ring(configuration.adminConnection)
       if let trouble = report?.joinTrouble, probe.world.clock.now >= patience {
-        return "cannot join: \(trouble)\n  it is running but not serving; to replace a dead node, run"
-          + " marquee cluster start \(node) --replace"
+        return .failed(
+          "cannot join: \(trouble)\n  it is running but not serving; to replace a dead node, run"
+            + " marquee cluster start \(node) --replace")
       }
       if report?.dataDirectory == configuration.dataDirectory,
         await probe.isHealthy(configuration.adminConnection), await probe.answersHTTP(configuration.apiConnection),
         await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
       {
-        return nil
+        return .ready
       }
       if probe.world.clock.now >= patience, let dead = started.first(where: { layout.process($0).state == .stopped }) {
-        return "is running but not ready, and node \(dead) has stopped; fix that and run marquee cluster up again"
+        return .failed(
+          "is running but not ready, and node \(dead) has stopped; fix that and run marquee cluster up again")
       }
-      guard probe.world.clock.now < deadline else { return "is not ready after \(Self.startDeadline)" }
-      try await probe.world.spawner.sleep(Self.pollInterval)
+      return probe.world.clock.now < deadline ? nil : .failed("is not ready after \(Self.startDeadline)")
     }
   }
 

@@ -4,6 +4,7 @@
 import Base
 import CLI
 import Configure
+import Connect
 import Data
 import Glibc
 import LocalSystem
@@ -149,7 +150,8 @@ struct HostCommands {
       Console.out("\(addresses.sorted().joined(separator: ", ")) leaving: streaming data to the other nodes\n")
       var notes = WaitingNotes()
       for node in running {
-        while node.process.state != .stopped {
+        try await Poller(world, every: Self.pollInterval).waitUntil {
+          if node.process.state == .stopped { return true }
           // One that does not answer is about to stop.
           if let report = await node.probe(world).ring(node.configuration.adminConnection) {
             guard report.lines.first(where: { $0.hostID == report.hostID })?.state != .normal else {
@@ -157,7 +159,7 @@ struct HostCommands {
             }
             notes.tell(report, world)
           }
-          try await world.spawner.sleep(Self.pollInterval)
+          return false
         }
         Console.line("\(node.address) has left the cluster")
       }
@@ -179,7 +181,7 @@ struct HostCommands {
       let deadline = world.clock.now + Self.stopDeadline + .seconds(nodes.first?.configuration.proxy.drainSeconds ?? 0)
       for node in nodes { node.process.terminate() }
       for node in nodes { try await node.process.waitForEnd(world, until: deadline) }
-      while try isSupervised(), world.clock.now < deadline { try await world.spawner.sleep(Self.pollInterval) }
+      try await Poller(world, every: Self.pollInterval).wait(within: deadline - world.clock.now) { try !isSupervised() }
       let addresses = nodes.map(\.address)
       return CommandResult(.object(["stopped": .strings(addresses)]), "stopped: \(addresses.joined(separator: ", "))")
     }

@@ -37,7 +37,7 @@ struct LocalEdges {
     let missing = (0..<count).map { $0 + 1 }.filter { !numbers.contains($0) }
     guard !missing.isEmpty else { return }
     let nodes = try layout.nodes.map { try ConfigurationReader.load(layout.configuration($0)) }
-    _ = try ask(.post, "/schema", "the schema")
+    _ = try ask(.post, NodeOperations.upgradeSchema.call().target, "the schema")
     for edge in missing {
       var record = EdgeRecord.blank
       record.name = Self.name(edge)
@@ -68,12 +68,11 @@ struct LocalEdges {
       let deadline = world.clock.now + Self.startDeadline
       let began = world.clock.wallMilliseconds
       for client in clients {
-        while let edge = try await firstMissing(of: edges, since: began, client, world) {
-          guard process(edge).state == .running, world.clock.now < deadline else {
-            let cause = process(edge).reason ?? "the end of its log:\n\(process(edge).logTail())"
-            throw CommandFailure("\(Self.name(edge)) has not checked in: \(cause)")
-          }
-          try await world.spawner.sleep(.milliseconds(100))
+        try await Poller(world, every: .milliseconds(100)).waitUntil {
+          guard let edge = try await firstMissing(of: edges, since: began, client, world) else { return true }
+          if process(edge).state == .running, world.clock.now < deadline { return false }
+          let cause = process(edge).reason ?? "the end of its log:\n\(process(edge).logTail())"
+          throw CommandFailure("\(Self.name(edge)) has not checked in: \(cause)")
         }
       }
     }

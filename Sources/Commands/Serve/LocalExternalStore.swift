@@ -46,12 +46,10 @@ struct LocalExternalStore {
     say("external store: checking, and creating missing tables")
     let client = try layout.client(of: first)
     try RealLoop.run { world in
-      var apply = FetchRequest(.post, client.url("/schema"), headers: client.headers(world))
-      apply.allow(Command.schemaTimeout)
+      let apply = NodeOperations.upgradeSchema.call().allowing(Command.schemaTimeout)
       var failure: (any Error)?
-      do { _ = try await client.send(apply, "the schema", world: world) } catch { failure = error }
-      let check = FetchRequest(.get, client.url(StoreReport.path), headers: client.headers(world))
-      let report = StoreReport(response: try await client.send(check, "the store", world: world))
+      do { try await apply.send("the schema", through: client, world: world) } catch { failure = error }
+      let report = try await AdminRoutes.store.call().send("the store", through: client, world: world).value
       for finding in report.findings { say("external store: \(finding.text)\n  Remedy: \(finding.remedy)") }
       guard failure != nil || report.findings.contains(where: \.isFailure) else { return say("external store: ready") }
       throw CommandFailure(

@@ -3,6 +3,7 @@
 
 import Base
 import CLI
+import Connect
 import Glibc
 import LocalSystem
 import Node
@@ -74,9 +75,9 @@ public struct ServedNode {
 
   /// Waits until it has stopped.
   public func waitForEnd(_ world: World, until deadline: Instant) async throws {
-    while state != .stopped {
-      guard world.clock.now < deadline else { throw CommandFailure("the node in \(folder) did not stop; see \(log)") }
-      try await world.spawner.sleep(Self.pollInterval)
+    let poller = Poller(world, every: Self.pollInterval)
+    guard try await poller.wait(within: deadline - world.clock.now, until: { state == .stopped }) else {
+      throw CommandFailure("the node in \(folder) did not stop; see \(log)")
     }
     Files.remove(pidFile)
   }

@@ -8,7 +8,20 @@ import Web
 import World
 
 /// Loop-bound.
-struct CompactionRoutes {
+public struct CompactionRoutes {
+  public static let start = Operation<CompactionRequest, CompactionProgress>(
+    .post, "/compactions", access: .operations, listener: .admin, name: "startCompaction",
+    summary: "Starts a compaction of a table, a keyspace or all data on this node, or a flush or cleanup.",
+    command: ["compact"],
+    answers: [
+      (202, "The compaction has started."), (404, "The keyspace or table does not exist."),
+      (409, "A cleanup cannot run now; see detail."), (429, "Too many compactions are running."),
+    ])
+  public static let progress = Operation<NoContent, CompactionProgress>(
+    .get, "/compactions/{id:uuid}", access: .operations, listener: .admin, name: "compactionProgress",
+    summary: "Returns the progress or the result of a compaction.",
+    answers: [(200, "The compaction."), (404, "This node does not know the compaction; it may have restarted.")])
+
   private struct Run {
     var id: UUID
     var request: CompactionRequest
@@ -24,24 +37,10 @@ struct CompactionRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .post, "/compactions", access: .operations, listener: .admin, operation: "startCompaction",
-        summary: "Starts a compaction of a table, a keyspace or all data on this node, or a flush or cleanup.",
-        body: .request(CompactionRequest.self),
-        answers: [
-          (202, "The compaction has started."), (400, "The request is malformed."),
-          (404, "The keyspace or table does not exist."), (409, "A cleanup cannot run now; see detail."),
-          (429, "Too many compactions are running."),
-        ],
-        result: .response(CompactionProgress.self)
-      ) { request in WebResponse(progress(of: try start(CompactionRequest(request: request.json))), status: 202) },
-      Route(
-        .get, "/compactions/{id:uuid}", access: NodeRoutes.reading(at: node.configuration.listen.admin),
-        listener: .admin, operation: "compactionProgress",
-        summary: "Returns the progress or the result of a compaction.",
-        answers: [(200, "The compaction."), (404, "This node does not know the compaction; it may have restarted.")],
-        result: .response(CompactionProgress.self)
-      ) { request in WebResponse(progress(of: try runs.job(UUID(request.parameters["id"] ?? "")))) },
+      Self.start.route { _, request in progress(of: try start(request)) },
+      Self.progress.route(access: node.readingAccess) { request, _ in
+        progress(of: try runs.job(UUID(request.parameters["id"] ?? "")))
+      },
     ]
   }
 

@@ -8,7 +8,19 @@ import Web
 import World
 
 /// Loop-bound.
-final class FailureService: Service {
+public final class FailureService: Service {
+  public static let list = Operation<NoContent, FailureReport>(
+    .get, "/failures", access: .operations, listener: .admin, name: "failures",
+    summary: "Lists the recent failed HTTP requests of all nodes that answer. It needs no quorum.",
+    command: ["failures"],
+    query: [
+      RouteField("request_id", .string, isRequired: false, "Only requests with this X-Request-Id.", option: .omitted),
+      RouteField(
+        "account", .string, format: "uuid", isRequired: false, "Only this account's requests.", option: .omitted),
+      RouteField("limit", .integer, isRequired: false, "How many to show (default: \(FailureQuery.defaultLimit))."),
+      RouteField("local", .boolean, isRequired: false, "Whether to ask only this node.", option: .omitted),
+    ], answers: [(200, "The failures.")])
+
   private static let timeout = Duration.seconds(2)
 
   private unowned let node: Node
@@ -30,22 +42,15 @@ final class FailureService: Service {
     }
   }
 
-  func configure(_ options: inout DispatcherOptions, for listener: RouteListener) { options.recording = recording }
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    options.recording = recording
+  }
 
-  var routes: [Route] {
+  public var routes: [Route] {
     [
-      Route(
-        .get, FailureReport.path, access: .operations, listener: .admin, operation: "failures",
-        summary: "Lists the recent failed HTTP requests of all nodes that answer. It needs no quorum.",
-        query: [
-          RouteField("request_id", .string, isRequired: false, "Only requests with this X-Request-Id."),
-          RouteField("account", .string, format: "uuid", isRequired: false, "Only this account's requests."),
-          RouteField("limit", .integer, isRequired: false, "Default: \(FailureQuery.defaultLimit)."),
-          RouteField("local", .boolean, isRequired: false, "Whether to ask only this node."),
-        ], answers: [(200, "The failures."), (400, "The request is malformed.")], result: .response(FailureReport.self)
-      ) { request in
+      Self.list.route { request, _ in
         let isLocal = try request.query.optional("local")?.boolean() ?? false
-        return WebResponse(await self.gather(try Self.query(request.query), isLocal: isLocal))
+        return await self.gather(try Self.query(request.query), isLocal: isLocal)
       }
     ]
   }
@@ -69,12 +74,8 @@ final class FailureService: Service {
   }
 
   private func ask(_ member: Member, _ query: FailureQuery) async -> FailureReport {
-    if member.hostID != node.metadata.snapshot.local.hostID {
-      guard node.metadata.isAlive(member.hostID) else { return .missing(member.address, because: "It is down.") }
-      guard node.metadata.snapshot.level.allows(.recentFailures) else {
-        return .missing(member.address, because: "The upgrade is not finalized.")
-      }
-    }
+    let isUp = member.hostID == node.metadata.snapshot.local.hostID || node.metadata.isAlive(member.hostID)
+    guard isUp else { return .missing(member.address, because: "It is down.") }
     let answer: Result<FailureReport, PeerFailure> = await suspend {
       call.ask(query, of: member.hostID, within: Self.timeout, completion: $0)
     }

@@ -52,29 +52,30 @@ public struct IndexVerification: APIObject, Sendable {
 }
 
 /// Loop-bound.
-struct IndexRoutes {
+public struct IndexRoutes {
+  public static let list = Operation<NoContent, IndexList>(
+    .get, "/indexes", access: .operations, listener: .admin, name: "indexes",
+    summary: "Lists the secondary indexes and materialized views on this node.", command: ["index", "list"],
+    answers: [(200, "The indexes and views.")])
+  public static let verify = Operation<IndexVerificationRequest, IndexVerification>(
+    .post, "/indexes/{keyspace}/{name}/verification", access: .operations, listener: .admin, name: "verifyIndex",
+    summary: "Compares the next rows of a table on this node with an index or view, and adds missing entries.",
+    command: ["index", "verify"],
+    answers: [
+      (200, "What was found."), (404, "There is no such index or view."),
+      (409, "It is still being built, or the rows cannot be read."),
+    ])
+
   private static let stepsPerRequest = 64
 
   unowned let node: Node
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/indexes", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
-        operation: "indexes", summary: "Lists the secondary indexes and materialized views on this node.",
-        answers: [(200, "The indexes and views.")], result: .response(IndexList.self)
-      ) { _ in WebResponse(IndexList(indexes: node.store.indexes.states.map(Self.item))) },
-      Route(
-        .post, "/indexes/{keyspace}/{name}/verification", access: .operations, listener: .admin,
-        operation: "verifyIndex",
-        summary: "Compares the next rows of a table on this node with an index or view, and adds missing entries.",
-        body: .request(IndexVerificationRequest.self),
-        answers: [
-          (200, "What was found."), (400, "The request is malformed."), (404, "There is no such index or view."),
-          (409, "It is still being built, or the rows cannot be read."),
-        ],
-        result: .response(IndexVerification.self)
-      ) { WebResponse(try await verify($0)) },
+      Self.list.route(access: node.readingAccess) { _, _ in
+        IndexList(indexes: node.store.indexes.states.map(Self.item))
+      },
+      Self.verify.route { try await verify($0, after: $1.after) },
     ]
   }
 
@@ -85,14 +86,14 @@ struct IndexRoutes {
       buildPercent: state.buildPercent, diskBytes: Int64(clamping: state.sizeBytes))
   }
 
-  private func verify(_ request: WebRequest) async throws -> IndexVerification {
+  private func verify(_ request: WebRequest, after: String?) async throws -> IndexVerification {
     let keyspace = request.parameters["keyspace"] ?? ""
     let name = request.parameters["name"] ?? ""
     let indexers = node.metadata.snapshot.schema.keyspaces[keyspace]?.tables.values.flatMap(Indexer.all)
     guard let indexer = indexers?.first(where: { $0.name == name }) else {
       throw Problem.notFound("There is no index or view \(keyspace).\(name). `marquee index list` shows the names.")
     }
-    var cursor = try IndexVerificationRequest(request: request.json).after.map(Self.cursor)
+    var cursor = try after.map(Self.cursor)
     var total = IndexVerification()
     for _ in 0..<Self.stepsPerRequest {
       let check: IndexCheck
@@ -126,5 +127,7 @@ public struct IndexVerificationRequest: APIObject {
   public static var blank: Self { Self() }
   public var after: String?
 
-  public mutating func list(_ field: inout APIFields) { field("after", &after, "The previous answer's `next`.") }
+  public mutating func list(_ field: inout APIFields) {
+    field("after", &after, "The previous answer's `next`.", option: .omitted)
+  }
 }

@@ -10,7 +10,7 @@ public struct RepairRequest: APIObject, Sendable {
 
   public mutating func list(_ field: inout APIFields) {
     selection.list(&field)
-    field("dry_run", &isDryRun, "Only counts the rows that differ.", presence: .defaulted)
+    field("dry_run", &isDryRun, "Counts the rows that differ, without changing anything.", presence: .defaulted)
   }
 }
 
@@ -68,7 +68,7 @@ public struct CompactionRequest: APIObject, Sendable {
     field(
       "kind", &kind,
       "A flush writes the memtable to disk, and a cleanup deletes the ranges that this node no longer replicates. Both"
-        + " cover all tables.", presence: .defaulted)
+        + " cover all tables.", presence: .defaulted, option: .omitted)
   }
 }
 

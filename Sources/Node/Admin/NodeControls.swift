@@ -55,7 +55,23 @@ public struct LogLevelRequest: APIObject, Sendable {
 }
 
 /// Loop-bound.
-final class NodeControls {
+public final class NodeControls {
+  public static let drain = Operation<NoContent, NoContent>(
+    .post, "/node/drain", access: .operations, listener: .admin, name: "drainNode",
+    summary: "Stops serving clients and other nodes until the next restart, and flushes the memtable.",
+    answers: [(202, "The drain has started; the mode in /node shows its end."), (409, "The node is leaving.")])
+  public static let switchCQL = Operation<SwitchRequest, NoContent>(
+    .put, "/node/cql", access: .operations, listener: .admin, name: "switchCQL",
+    summary: "Opens or closes the CQL listener. Closing it also ends its connections.",
+    answers: [(204, "Done."), (409, "The node is drained or leaving, or the port is in use.")])
+  public static let switchAutoCompaction = Operation<AutoCompactionRequest, NoContent>(
+    .put, "/node/auto-compaction", access: .operations, listener: .admin, name: "switchAutoCompaction",
+    summary: "Enables or disables automatic compaction of existing tables on this node, until it restarts.",
+    answers: [(204, "Done."), (404, "The keyspace or table does not exist.")])
+  public static let setLogLevel = Operation<LogLevelRequest, NoContent>(
+    .put, "/node/log-level", access: .operations, listener: .admin, name: "setLogLevel",
+    summary: "Sets the lowest level that this node logs, until it restarts.", answers: [(204, "Done.")])
+
   private static let flushPollInterval = Duration.milliseconds(20)
 
   private unowned let node: Node
@@ -65,30 +81,10 @@ final class NodeControls {
   init(node: Node) { self.node = node }
 
   var routes: [Route] {
-    let malformed = (400, "The request is malformed.")
-    return [
-      Route(
-        .post, "/node/drain", access: .operations, listener: .admin, operation: "drainNode",
-        summary: "Stops serving clients and other nodes until the next restart, and flushes the memtable.",
-        answers: [(202, "The drain has started; the mode in /node shows its end."), (409, "The node is leaving.")]
-      ) { _ in try self.drain() },
-      Route(
-        .put, "/node/cql", access: .operations, listener: .admin, operation: "switchCQL",
-        summary: "Opens or closes the CQL listener. Closing it also ends its connections.",
-        body: .request(SwitchRequest.self),
-        answers: [(204, "Done."), malformed, (409, "The node is drained or leaving, or the port is in use.")]
-      ) { try self.switchCQL(SwitchRequest(request: $0.json)) },
-      Route(
-        .put, "/node/auto-compaction", access: .operations, listener: .admin, operation: "switchAutoCompaction",
-        summary: "Enables or disables automatic compaction of existing tables on this node, until it restarts.",
-        body: .request(AutoCompactionRequest.self),
-        answers: [(204, "Done."), malformed, (404, "The keyspace or table does not exist.")]
-      ) { try self.switchAutoCompaction(AutoCompactionRequest(request: $0.json)) },
-      Route(
-        .put, "/node/log-level", access: .operations, listener: .admin, operation: "setLogLevel",
-        summary: "Sets the lowest level that this node logs, until it restarts.", body: .request(LogLevelRequest.self),
-        answers: [(204, "Done."), malformed]
-      ) { try self.setLogLevel(LogLevelRequest(request: $0.json)) },
+    [
+      Self.drain.perform { _, _ in try self.drain() }, Self.switchCQL.perform { try self.switchCQL($1) },
+      Self.switchAutoCompaction.perform { try self.switchAutoCompaction($1) },
+      Self.setLogLevel.perform { try self.setLogLevel($1) },
     ]
   }
 
@@ -99,9 +95,9 @@ final class NodeControls {
 
   private var sink: (any AdjustableLogSink)? { node.log.sink as? any AdjustableLogSink }
 
-  private func drain() throws(Problem) -> WebResponse {
+  private func drain() throws(Problem) {
     try refuseIfRetiring()
-    guard !isDraining else { return WebResponse(202) }
+    guard !isDraining else { return }
     isDraining = true
     node.log.info("draining")
     node.services?.retire { [self] in
@@ -109,7 +105,6 @@ final class NodeControls {
         node.store.afterSync { [self] _ in finishDrain(after: node.store.rewriter.flush()) }
       }
     }
-    return WebResponse(202)
   }
 
   /// A flush that fails loses nothing: the next start replays the log.
@@ -128,12 +123,12 @@ final class NodeControls {
     throw Problem(409, "leaving", "The node is leaving the cluster", "It stops by itself when it has left.")
   }
 
-  private func switchCQL(_ request: SwitchRequest) throws(Problem) -> WebResponse {
-    guard request.isEnabled != node.cql.isListening else { return WebResponse(204) }
+  private func switchCQL(_ request: SwitchRequest) throws(Problem) {
+    guard request.isEnabled != node.cql.isListening else { return }
     guard request.isEnabled else {
       node.cql.stopListening()
       node.log.warning("an operator has disabled the CQL listener")
-      return WebResponse(204)
+      return
     }
     try refuseIfRetiring()
     if isDraining || node.isShuttingDown { throw .drained }
@@ -141,10 +136,9 @@ final class NodeControls {
       throw Problem(409, "cannot-listen", "Cannot open the CQL listener", "\(error). Fix that, and try again.")
     }
     node.log.info("an operator has enabled the CQL listener")
-    return WebResponse(204)
   }
 
-  private func switchAutoCompaction(_ request: AutoCompactionRequest) throws(Problem) -> WebResponse {
+  private func switchAutoCompaction(_ request: AutoCompactionRequest) throws(Problem) {
     let schema = node.metadata.snapshot.schema
     let tables = try request.selection.tables(in: schema) ?? (schema.tables + Schema.traces.tables.values)
     let named = Set(tables.map(\.id))
@@ -152,13 +146,11 @@ final class NodeControls {
     node.store.compactor.pausedTables = request.isEnabled ? before.subtracting(named) : before.union(named)
     node.log.info(
       "an operator has switched automatic compaction", ["enabled": "\(request.isEnabled)", "tables": "\(named.count)"])
-    return WebResponse(204)
   }
 
-  private func setLogLevel(_ request: LogLevelRequest) throws(Problem) -> WebResponse {
+  private func setLogLevel(_ request: LogLevelRequest) throws(Problem) {
     guard let sink else { throw .inside("This node's log has a fixed level.") }
     sink.level = request.level?.level ?? node.configuration.logging.level
-    return WebResponse(204)
   }
 }
 

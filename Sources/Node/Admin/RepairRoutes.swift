@@ -7,7 +7,19 @@ import Web
 import World
 
 /// Loop-bound.
-struct RepairRoutes {
+public struct RepairRoutes {
+  public static let start = Operation<RepairRequest, RepairProgress>(
+    .post, "/repairs", access: .operations, listener: .admin, name: "startRepair",
+    summary: "Starts a repair of all token ranges of a table, a keyspace or the cluster.", command: ["repair"],
+    answers: [
+      (202, "The repair has started."), (404, "The keyspace or table does not exist."), (409, "The node is drained."),
+      (429, "Too many repairs are running."),
+    ])
+  public static let progress = Operation<NoContent, RepairProgress>(
+    .get, "/repairs/{id:uuid}", access: .operations, listener: .admin, name: "repairProgress",
+    summary: "Returns the progress or the result of a repair.",
+    answers: [(200, "The repair."), (404, "This node does not know the repair; it may have restarted.")])
+
   private struct Run {
     var id: UUID
     var job: RepairJob
@@ -21,24 +33,10 @@ struct RepairRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .post, "/repairs", access: .operations, listener: .admin, operation: "startRepair",
-        summary: "Starts a repair of all token ranges of a table, a keyspace or the cluster.",
-        body: .request(RepairRequest.self),
-        answers: [
-          (202, "The repair has started."), (400, "The request is malformed."),
-          (404, "The keyspace or table does not exist."),
-          (409, "The cluster's feature level is too low, or the node is drained."),
-          (429, "Too many repairs are running."),
-        ],
-        result: .response(RepairProgress.self)
-      ) { request in WebResponse(progress(of: try start(RepairRequest(request: request.json))), status: 202) },
-      Route(
-        .get, "/repairs/{id:uuid}", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
-        operation: "repairProgress", summary: "Returns the progress or the result of a repair.",
-        answers: [(200, "The repair."), (404, "This node does not know the repair; it may have restarted.")],
-        result: .response(RepairProgress.self)
-      ) { request in WebResponse(progress(of: try runs.job(UUID(request.parameters["id"] ?? "")))) },
+      Self.start.route { _, request in progress(of: try start(request)) },
+      Self.progress.route(access: node.readingAccess) { request, _ in
+        progress(of: try runs.job(UUID(request.parameters["id"] ?? "")))
+      },
     ]
   }
 
@@ -57,7 +55,6 @@ struct RepairRoutes {
     let tables = try request.selection.tables(in: node.metadata.snapshot.schema)
     let isDryRun = request.isDryRun
     if node.isShuttingDown { throw .drained }
-    if let refusal = node.repairs.refusal { throw Problem(409, "level", "Repair is not available yet", refusal) }
     let id = node.world.entropy.uuid()
     return try runs.add(id) {
       Run(id: id, job: node.repairs.start(tables: tables, isDryRun: isDryRun), isDryRun: isDryRun)

@@ -57,11 +57,6 @@ final class SettingsReview: Service {
     let snapshot = node.metadata.snapshot
     findings = []
     guard snapshot.members.count > 1 else { return }
-    guard snapshot.level.allows(.settingsComparison) else {
-      let text = "they are compared only from feature level \(FeatureGate.settingsComparison.level.number)"
-      findings = [ServiceFinding(Self.subject, text, remedy: "run this again when the level has risen")]
-      return
-    }
     let members = Array(snapshot.members)
     let settings = await node.world.spawner.concurrently(members.map { member in { await self.ask(member) } })
     let answers = zip(members, settings).compactMap { member, settings in settings.map { (member, $0) } }

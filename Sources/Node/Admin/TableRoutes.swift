@@ -45,27 +45,27 @@ public struct KeyReplicas: APIObject, Sendable {
 }
 
 /// Loop-bound.
-struct TableRoutes {
+public struct TableRoutes {
+  public static let statistics = Operation<NoContent, TableStatistics>(
+    .get, "/tables/{keyspace}/{table}", access: .operations, listener: .admin, name: "tableStatistics",
+    summary: "Returns a table's size, reads and writes on this node.", answers: [(200, "The statistics."), unknown])
+  public static let replicas = Operation<NoContent, KeyReplicas>(
+    .get, "/tables/{keyspace}/{table}/replicas", access: .operations, listener: .admin, name: "keyReplicas",
+    summary: "Returns the replicas of a partition key.",
+    query: [
+      RouteField(
+        "key", .string, "The partition key as text. Colons separate its columns; write \\: for a colon in a value.")
+    ], answers: [(200, "The replicas."), (400, "The key does not fit the table."), unknown])
+  private static let unknown = (404, "The keyspace or table does not exist.")
+
   unowned let node: Node
 
   var routes: [Route] {
-    let reading = NodeRoutes.reading(at: node.configuration.listen.admin)
-    let unknown = (404, "The keyspace or table does not exist.")
-    let key = RouteField(
-      "key", .string, "The partition key as text. Colons separate its columns; write \\: for a colon in a value.")
-    return [
-      Route(
-        .get, "/tables/{keyspace}/{table}", access: reading, listener: .admin, operation: "tableStatistics",
-        summary: "Returns a table's size, reads and writes on this node.",
-        answers: [(200, "The statistics."), unknown],
-        result: .response(TableStatistics.self)
-      ) { WebResponse(statistics(of: try table($0))) },
-      Route(
-        .get, "/tables/{keyspace}/{table}/replicas", access: reading, listener: .admin, operation: "keyReplicas",
-        summary: "Returns the replicas of a partition key.", query: [key],
-        answers: [(200, "The replicas."), (400, "The key does not fit the table."), unknown],
-        result: .response(KeyReplicas.self)
-      ) { WebResponse(try replicas(of: String(request: $0.query["key"]), in: table($0))) },
+    [
+      Self.statistics.route(access: node.readingAccess) { request, _ in statistics(of: try table(request)) },
+      Self.replicas.route(access: node.readingAccess) { request, _ in
+        try replicas(of: String(request: request.query["key"]), in: table(request))
+      },
     ]
   }
 

@@ -15,8 +15,10 @@ public struct TableSelection: APIObject, Sendable {
   }
 
   public mutating func list(_ field: inout APIFields) {
-    field("keyspace", &keyspaceName, "The keyspace's exact name; the default is all keyspaces.")
-    field("table", &tableName, "The table's exact name; the default is all its tables.")
+    field(
+      "keyspace", &keyspaceName, "The keyspace's exact name; the default is all keyspaces.",
+      option: .position("KEYSPACE"))
+    field("table", &tableName, "The table's exact name; the default is all its tables.", option: .position("TABLE"))
   }
 
   /// - Returns: nil if it names no keyspace.

@@ -20,7 +20,6 @@ struct Availability: APIObject {
   }
 
   static let blank = Self()
-  static let path = "/availability"
   var downNodes: [String] = []
   var keyspaces: [Keyspace] = []
 

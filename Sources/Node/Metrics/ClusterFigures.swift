@@ -44,7 +44,6 @@ struct ClusterFigures: APIObject {
   }
 
   static var blank: Self { Self() }
-  static let path = "/figures"
   static let maxStatements = 50
 
   var sampleSeconds = RequestHistory.sampleSeconds

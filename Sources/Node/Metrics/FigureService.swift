@@ -55,12 +55,12 @@ final class FigureService: Service {
   var routes: [Route] {
     [
       Route(
-        .get, ClusterFigures.path, access: .operations, listener: .admin, operation: "figures",
+        .get, "/figures", access: .operations, listener: .admin, operation: "figures",
         summary: "Returns the figures of all nodes that answer: their state, and their requests of the last hour.",
         query: [
           RouteField("since_ms", .integer, isRequired: false, "Leaves out the samples that start earlier."),
           RouteField("statements", .boolean, isRequired: false, "Whether to list statements."),
-        ], answers: [(200, "The figures."), (400, "The request is malformed.")], result: .response(ClusterFigures.self)
+        ], answers: [(200, "The figures.")], result: .response(ClusterFigures.self)
       ) { request in WebResponse(await self.gather(try FigureQuery(request.query))) }
     ]
   }
@@ -91,9 +91,6 @@ final class FigureService: Service {
       ClusterFigures(nodes: [ClusterFigures.NodeLine(address: member.address, problem: problem)])
     }
     guard node.metadata.isAlive(member.hostID) else { return missing("It is down.") }
-    guard node.metadata.snapshot.level.allows(.clusterFigures) || member.hostID == host.hostID else {
-      return missing("It reports once the upgrade is finalized.")
-    }
     let answer: Result<ClusterFigures, PeerFailure> = await suspend {
       call.ask(query, of: member.hostID, within: Self.patience, completion: $0)
     }

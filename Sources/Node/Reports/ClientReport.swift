@@ -24,7 +24,6 @@ public struct ClientReport: APIObject {
   }
 
   public static var blank: Self { Self() }
-  public static let path = "/clients"
   public var clients: [Client] = []
 
   public mutating func list(_ field: inout APIFields) { field("clients", &clients, "Sorted by total_us, descending.") }

@@ -57,7 +57,6 @@ public struct NodeReport: APIObject, Sendable {
   }
 
   public static let blank = Self()
-  public static let path = "/node"
 
   public var mode = Mode.starting
   public var releaseVersion = ""

@@ -14,7 +14,11 @@ import Web
 import World
 
 /// Loop-bound.
-final class NodeReporter {
+public final class NodeReporter {
+  public static let report = Operation<NoContent, NodeReport>(
+    .get, "/node", access: .operations, listener: .admin, name: "nodeReport",
+    summary: "Returns this node's mode, settings and statistics, and the keyspaces.", answers: [(200, "The report.")])
+
   private unowned let node: Node
   private let controls: NodeControls
   private let compactions: CompactionRoutes
@@ -30,11 +34,7 @@ final class NodeReporter {
   }
 
   var route: Route {
-    Route(
-      .get, NodeReport.path, access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
-      operation: "nodeReport", summary: "Returns this node's mode, settings and statistics, and the keyspaces.",
-      answers: [(200, "The report.")], result: .response(NodeReport.self)
-    ) { _ in WebResponse(try await self.report()) }
+    Self.report.route(access: node.readingAccess) { _, _ in try await self.report() }
   }
 
   private func report() async throws -> NodeReport {

@@ -29,7 +29,6 @@ struct PartitionReport: APIObject {
   }
 
   static let blank = Self()
-  static let path = "/partitions"
   var sampled = "One request in 16 is sampled; weights are estimates that decay over time."
   var busiest: [Partition] = []
   var largest: [Partition] = []
@@ -45,11 +44,10 @@ extension Node {
   /// About how many bytes this node has of the largest partition that it knows of.
   var largestPartitionBytes: Int64 { mostWrittenPartitions.map(\.sizeBytes).max() ?? 0 }
 
-  var partitionReport: JSON {
+  var partitionReport: PartitionReport {
     PartitionReport(
       busiest: partitions(coordinator.busiestPartitions, weight: \.requests),
-      largest: mostWrittenPartitions.sorted { $0.sizeBytes > $1.sizeBytes }
-    ).json
+      largest: mostWrittenPartitions.sorted { $0.sizeBytes > $1.sizeBytes })
   }
 
   private var mostWrittenPartitions: [PartitionReport.Partition] {

@@ -8,9 +8,6 @@ import Ring
 import Web
 
 public struct RingReport: Equatable, Sendable {
-  /// The path of the admin endpoint.
-  public static let path = "/ring"
-
   /// What a node is at.
   public enum State: String, CaseIterable, APIValue, Sendable {
     case normal
@@ -138,10 +135,8 @@ public struct RingReport: Equatable, Sendable {
 extension RingReport: APIObject {
   public static let blank = RingReport(clusterName: "", schemaEpoch: 0, lines: [])
 
-  /// Nil for JSON of another shape.
-  public init?(_ json: JSON) {
-    guard json["cluster"]?.string != nil, json["nodes"]?.array != nil else { return nil }
-    self.init(response: json)
+  public static func apiValue(_ json: JSON) -> Self? {
+    json["cluster"]?.string != nil && json["nodes"]?.array != nil ? Self(response: json) : nil
   }
 
   public mutating func list(_ field: inout APIFields) {

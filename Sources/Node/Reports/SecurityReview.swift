@@ -6,9 +6,6 @@ import Web
 import World
 
 public struct SecurityReview: Equatable, Sendable {
-  /// The path of the admin endpoint.
-  public static let path = "/security"
-
   public enum State: String, CaseIterable, APIValue, Sendable {
     case good
     /// It depends on what stands around the node.
@@ -136,6 +133,8 @@ extension SecurityReview: APIObject {
     guard json["findings"]?.array != nil else { return nil }
     self.init(response: json)
   }
+
+  public static func apiValue(_ json: JSON) -> Self? { Self(json) }
 
   public mutating func list(_ field: inout APIFields) { field("findings", &findings) }
 }

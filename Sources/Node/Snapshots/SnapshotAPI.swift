@@ -1,9 +1,11 @@
 // The JSON of the admin routes for snapshots.
 
+import Base
 import Web
 
 public struct SnapshotRequest: APIObject, Sendable {
   public static let blank = Self()
+  static let localNote = "Only the node that you ask, instead of every node."
   private static let maxNameBytes = 128
   private static let maxSelections = 1_000
   private static let maxTimeToLiveSeconds: Int64 = 20 * 365 * 86_400
@@ -14,15 +16,20 @@ public struct SnapshotRequest: APIObject, Sendable {
   public var isLocal = false
 
   public mutating func list(_ field: inout APIFields) {
-    field("name", &name, "The default is the time in milliseconds since 1970.") { try Self.name(from: $0) }
-    field("tables", &tables, "The keyspaces or tables that can be restored; the default is all.", presence: .defaulted)
-    {
+    field("name", &name, "The default is the time in milliseconds since 1970.", option: .named("--name", value: "NAME"))
+    { try Self.name(from: $0) }
+    field(
+      "tables", &tables, "The keyspaces or tables that can be restored; the default is all.", presence: .defaulted,
+      option: .omitted
+    ) {
       try $0.items(max: Self.maxSelections).map { try TableSelection(request: $0) }
     }
-    field("ttl_seconds", &timeToLiveSeconds, "It is removed after this time; the default is never.") {
+    field(
+      "ttl_seconds", &timeToLiveSeconds, "It is removed after this time; the default is never.", option: .named("--ttl")
+    ) {
       try $0.integer(in: 1...Self.maxTimeToLiveSeconds)
     }
-    field("local", &isLocal, "Only this node takes it.", presence: .defaulted)
+    field("local", &isLocal, Self.localNote, presence: .defaulted)
   }
 
   private static func name(from value: RequestValue) throws(Problem) -> String {
@@ -97,6 +104,8 @@ public struct SnapshotList: APIObject, Sendable {
   public var snapshots: [SnapshotInfo] = []
   public var exclusiveBytes: Int64 = 0
   public var failures: [Failure] = []
+
+  public static func apiValue(_ json: JSON) -> Self? { json["snapshots"] == nil ? nil : Self(response: json) }
 
   public mutating func list(_ field: inout APIFields) {
     field("snapshots", &snapshots, "One entry for each snapshot and node.")

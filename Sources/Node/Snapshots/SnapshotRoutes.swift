@@ -10,8 +10,40 @@ import Web
 import World
 
 /// Loop-bound.
-struct SnapshotRoutes {
-  private static let localField = RouteField("local", .boolean, isRequired: false, "Whether only this node is meant.")
+public struct SnapshotRoutes {
+  public static let take = Operation<SnapshotRequest, SnapshotList>(
+    .post, "/snapshots", access: .operations, listener: .admin, name: "takeSnapshot",
+    summary: "Takes a snapshot on every node, or on this one.", command: ["snapshot", "take"],
+    answers: [
+      (201, "At least one node has taken it."), (404, "A keyspace or table does not exist."),
+      (409, "The name is taken, or there are too many snapshots."), noNode,
+    ])
+  public static let list = Operation<NoContent, SnapshotList>(
+    .get, "/snapshots", access: .operations, listener: .admin, name: "snapshots",
+    summary: "Lists the snapshots of every node, or of this one.", command: ["snapshot", "list"], query: [localField],
+    answers: [(200, "The snapshots."), noNode])
+  public static let clearAll = Operation<NoContent, SnapshotList>(
+    .delete, "/snapshots", access: .operations, listener: .admin, name: "clearSnapshots",
+    summary: "Removes all snapshots from every node, or from this one.", command: ["snapshot", "clear"],
+    query: [localField], answers: [(200, "The snapshots that were removed."), noNode])
+  public static let clear = Operation<NoContent, SnapshotList>(
+    .delete, "/snapshots/{name}", access: .operations, listener: .admin, name: "clearSnapshot",
+    summary: "Removes a snapshot from every node, or from this one.", query: [localField],
+    answers: [(200, "The snapshots that were removed."), (404, "No node has the snapshot."), noNode])
+  public static let restore = Operation<SnapshotRestoreRequest, SnapshotRestoreProgress>(
+    .post, "/snapshot-restores", access: .operations, listener: .admin, name: "startSnapshotRestore",
+    summary: "Starts to copy a table from the nodes' snapshots into a new table, or into the table itself.",
+    answers: [
+      (202, "The restore has started."), (404, "The snapshot, its table or the new keyspace does not exist."),
+      (409, "The new table exists or cannot hold the rows, or some ranges are in no reachable snapshot."),
+      (429, "Too many restores are running."),
+    ])
+  public static let restoreProgress = Operation<NoContent, SnapshotRestoreProgress>(
+    .get, "/snapshot-restores/{id:uuid}", access: .operations, listener: .admin, name: "snapshotRestoreProgress",
+    summary: "Returns the progress or the result of a restore from a snapshot.",
+    answers: [(200, "The restore."), (404, "This node does not know the restore; it may have restarted.")])
+
+  private static let localField = RouteField("local", .boolean, isRequired: false, SnapshotRequest.localNote)
   private static let noNode = (status: 503, meaning: "No node could do it.")
 
   private unowned let node: Node
@@ -23,68 +55,25 @@ struct SnapshotRoutes {
     self.services = services
   }
 
-  private var reading: RouteAccess { NodeRoutes.reading(at: node.configuration.listen.admin) }
-
-  var routes: [Route] { snapshotRoutes + restoreRoutes }
-
-  private var snapshotRoutes: [Route] {
+  var routes: [Route] {
     [
-      Route(
-        .post, "/snapshots", access: .operations, listener: .admin, operation: "takeSnapshot",
-        summary: "Takes a snapshot on every node, or on this one.", body: .request(SnapshotRequest.self),
-        answers: [
-          (201, "At least one node has taken it."), (400, "The request is malformed."),
-          (404, "A keyspace or table does not exist."), (409, "The name is taken, or there are too many snapshots."),
-          Self.noNode,
-        ],
-        result: .response(SnapshotList.self)
-      ) { request in WebResponse(try await take(SnapshotRequest(request: request.json)), status: 201) },
-      Route(
-        .get, "/snapshots", access: reading, listener: .admin, operation: "snapshots",
-        summary: "Lists the snapshots of every node, or of this one.", query: [Self.localField],
-        answers: [(200, "The snapshots."), Self.noNode], result: .response(SnapshotList.self)
-      ) { request in WebResponse(try await manage(.list, isLocal: Self.isLocal(request))) },
-      Route(
-        .delete, "/snapshots", access: .operations, listener: .admin, operation: "clearSnapshots",
-        summary: "Removes all snapshots from every node, or from this one.", query: [Self.localField],
-        answers: [(200, "The snapshots that were removed."), Self.noNode], result: .response(SnapshotList.self)
-      ) { request in WebResponse(try await manage(.clear(name: nil), isLocal: Self.isLocal(request))) },
-      Route(
-        .delete, "/snapshots/{name}", access: .operations, listener: .admin, operation: "clearSnapshot",
-        summary: "Removes a snapshot from every node, or from this one.", query: [Self.localField],
-        answers: [(200, "The snapshots that were removed."), (404, "No node has the snapshot."), Self.noNode],
-        result: .response(SnapshotList.self)
-      ) { request in
+      Self.take.route { try await take($1) },
+      Self.list.route(access: node.readingAccess) { request, _ in
+        try await manage(.list, isLocal: Self.isLocal(request))
+      },
+      Self.clearAll.route { request, _ in try await manage(.clear(name: nil), isLocal: Self.isLocal(request)) },
+      Self.clear.route { request, _ in
         let name = request.parameters["name"] ?? ""
         // Between nodes, an empty name means all snapshots.
         guard !name.isEmpty else { throw Problem.unknownSnapshot(name) }
         let removed = try await manage(.clear(name: name), isLocal: Self.isLocal(request))
         guard !removed.snapshots.isEmpty || !removed.failures.isEmpty else { throw Problem.unknownSnapshot(name) }
-        return WebResponse(removed)
+        return removed
       },
-    ]
-  }
-
-  private var restoreRoutes: [Route] {
-    [
-      Route(
-        .post, "/snapshot-restores", access: .operations, listener: .admin, operation: "startSnapshotRestore",
-        summary: "Starts to copy a table from the nodes' snapshots into a new table, or into the table itself.",
-        body: .request(SnapshotRestoreRequest.self),
-        answers: [
-          (202, "The restore has started."), (400, "The request is malformed."),
-          (404, "The snapshot, its table or the new keyspace does not exist."),
-          (409, "The new table exists or cannot hold the rows, or some ranges are in no reachable snapshot."),
-          (429, "Too many restores are running."),
-        ],
-        result: .response(SnapshotRestoreProgress.self)
-      ) { request in WebResponse(try await restore(SnapshotRestoreRequest(request: request.json)), status: 202) },
-      Route(
-        .get, "/snapshot-restores/{id:uuid}", access: reading, listener: .admin, operation: "snapshotRestoreProgress",
-        summary: "Returns the progress or the result of a restore from a snapshot.",
-        answers: [(200, "The restore."), (404, "This node does not know the restore; it may have restarted.")],
-        result: .response(SnapshotRestoreProgress.self)
-      ) { request in WebResponse(try restores.job(UUID(request.parameters["id"] ?? "")).progress) },
+      Self.restore.route { try await restore($1) },
+      Self.restoreProgress.route(access: node.readingAccess) { request, _ in
+        try restores.job(UUID(request.parameters["id"] ?? "")).progress
+      },
     ]
   }
 

@@ -103,7 +103,7 @@ private func parse(_ text: String) throws -> JSON { try JSON(parsing: Array(text
       {"cluster": "c", "schema_epoch": 1\(top), "nodes": [{"address": "10.0.0.1", "host_id": "a", "datacenter": "d",
        "rack": "r", "status": "\(status)", "tokens": [0]\(node)}]}
       """)
-    return try #require(RingReport(json))
+    return try #require(RingReport.apiValue(json))
   }
 
   private func table(_ name: String, deadMiB: Int, perRead: Double = 0) -> String {
@@ -120,7 +120,7 @@ private func parse(_ text: String) throws -> JSON { try JSON(parsing: Array(text
     let full = try report(
       #", "purging_held_by": ["10.0.0.1"], "tables": [\#(table("k.a", deadMiB: 1, perRead: 2.5))]"#,
       node: #", "behind": true, "oldest_unrepaired_seconds": 600"#)
-    #expect(RingReport(try JSON(parsing: full.json.utf8)) == full)
+    #expect(RingReport.apiValue(try JSON(parsing: full.json.utf8)) == full)
     #expect(full.json["tables"]?[0]?["oldest_unrepaired_seconds"]?.integer == 5)
     #expect(RingText(report: full).status.contains("\nOldest unrepaired range: 10 min\n"))
   }

@@ -161,8 +161,8 @@ private let report = RingReport(
     report.dataDirectory = "/data"
     report.seedTroubles = ["a: b"]
     report.waits = ["a waits for b"]
-    #expect(RingReport(try JSON(parsing: report.json.utf8)) == report)
-    #expect(RingReport(.object(["cluster": "film"])) == nil)
+    #expect(RingReport.apiValue(try JSON(parsing: report.json.utf8)) == report)
+    #expect(RingReport.apiValue(.object(["cluster": "film"])) == nil)
   }
 
   @Test func sizesAreInTheUnitThatFits() {

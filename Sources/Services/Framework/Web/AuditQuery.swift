@@ -9,12 +9,19 @@ struct AuditQuery {
 
   static var fields: [RouteField] {
     [
-      RouteField("days_back", .integer, isRequired: false, "One day, so many before today (UTC). Default: 0."),
-      RouteField("from_ms", .integer, isRequired: false, "The start of a time range, instead of days_back."),
-      RouteField("until_ms", .integer, isRequired: false, "The end of a time range, exclusive."),
-      RouteField("who", .string, isRequired: false, "Only this author's entries. The prefix staff: is optional."),
-      RouteField("operation", .string, isRequired: false, "Only entries of this operation."),
-      RouteField("subject", .string, isRequired: false, "Only entries whose about has this text, in any case."),
+      RouteField("days_back", .integer, isRequired: false, "Which day (UTC): 0 is today (default), 1 is yesterday."),
+      RouteField(
+        "from_ms", .integer, isRequired: false, "The start of a time range, instead of days_back.",
+        option: .named("--from")),
+      RouteField(
+        "until_ms", .integer, isRequired: false, "The end of a time range, exclusive.", option: .named("--until")),
+      RouteField(
+        "who", .string, isRequired: false, "Only this author's entries. The prefix staff: is optional.",
+        option: .named("--who", value: "NAME")),
+      RouteField(
+        "operation", .string, isRequired: false, "Only this operation, such as setPlan.",
+        option: .named("--operation", value: "NAME")),
+      RouteField("subject", .string, isRequired: false, "Only subjects that contain this, such as an account ID."),
       RouteField("limit", .integer, isRequired: false, "Entries per page, at most \(AuditEntry.maxPerPage)."),
       Cursors.field,
     ]

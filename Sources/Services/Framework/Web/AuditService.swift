@@ -25,12 +25,16 @@ public final class AuditService {
   private let session: AvailableSession
   private let world: World
   private let logger: Logger
+  /// False in a cluster that is used only by CQL, where entries go to the log alone.
+  private var isStarted = false
 
   public init(session: AvailableSession, world: World, logger: Logger = .silent) {
-    self.session = session
+    self.session = session.acceptingOneReplica
     self.world = world
     self.logger = logger
   }
+
+  public func start() { isStarted = true }
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) { options.audit = self }
 
@@ -81,7 +85,7 @@ public final class AuditService {
     let write = RequestContext(id: "").starting { world.spawner.begin { try await self.session.write(insert) } }
     do { try await write.result().get() } catch {
       if isRoutine { log() }
-      if (error as? QueryFailure)?.saysSchemaIsMissing == true { return }
+      guard isStarted else { return }
       logger.warning("an audit entry could not be stored", ["operation": entry.operation, "why": "\(error)"])
     }
   }
@@ -113,24 +117,19 @@ public final class AuditService {
 }
 
 extension AuditService: Service {
+  public static let list = Operation<NoContent, APIPage<AuditEntry>>(
+    .get, "/audit", access: .operations, listener: .admin, name: "audit",
+    summary: "Lists the audit log, by default today's.", command: ["audit"], query: AuditQuery.fields,
+    answers: [(200, "The entries, newest first. A page may be short or empty; only the last has no next_cursor.")])
+
   public var routes: [Route] {
     [
-      Route(
-        .get, "/audit", access: .operations, listener: .admin, operation: "audit",
-        summary: "Lists the audit log, by default today's.", query: AuditQuery.fields,
-        answers: [
-          (200, "The entries, newest first. A page may be short or empty; only the last has no next_cursor."),
-          (400, "A parameter is invalid."),
-        ], result: .response(APIPage<AuditEntry>.self)
-      ) { request in
-        let query = try AuditQuery(request.query, nowMilliseconds: self.world.clock.wallMilliseconds)
-        return WebResponse(try await self.page(of: query))
+      Self.list.route { request, _ in
+        try await self.page(of: AuditQuery(request.query, nowMilliseconds: self.world.clock.wallMilliseconds))
       }
     ]
   }
-}
 
-extension AuditService {
   public static let tables = [
     ServiceTable(
       "marquee.audit",

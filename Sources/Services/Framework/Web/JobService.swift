@@ -1,7 +1,5 @@
 // Shows operators all work of a node in one list, and lets them pause background jobs.
 
-import HTTP
-
 /// Loop-bound.
 public final class JobService: Service {
   public static var tables: [ServiceTable] { [JobPauses.table] }
@@ -32,33 +30,36 @@ public final class JobService: Service {
     return list
   }
 
-  private func pauseRoute(_ method: HTTPMethod, operation: String, summary: String) -> Route {
-    Route(
-      method, "/jobs/{name}/pause", access: .operations, listener: .admin, operation: operation, summary: summary,
-      answers: [
-        (204, "Every node follows within seconds. A round that has begun runs to its end."),
-        (404, "No job of this name can be paused."), (503, "The schema is not loaded, or too few nodes are up."),
-      ]
-    ) { [host] request in
-      let names = host.jobRunner.pausableNames
-      guard let name = request.parameters["name"], names.contains(name) else {
-        throw Problem(
-          404, "unknown-job", "Not a job that can be paused", "Choose one of \(names.joined(separator: ", ")).")
-      }
-      try await host.jobRunner.pauses.set(name, isPaused: method == .put)
-      return WebResponse(204)
+  private func setPause(_ request: WebRequest, isPaused: Bool) async throws {
+    let names = host.jobRunner.pausableNames
+    guard let name = request.parameters["name"], names.contains(name) else {
+      throw Problem(
+        404, "unknown-job", "Not a job that can be paused", "Choose one of \(names.joined(separator: ", ")).")
     }
+    try await host.jobRunner.pauses.set(name, isPaused: isPaused)
   }
 
   public var routes: [Route] {
     [
-      Route(
-        .get, "/jobs", access: .operations, listener: .admin, operation: "jobs",
-        summary: "Lists this node's background jobs, repairs, compactions and streams, and the cluster's open encodes.",
-        answers: [(200, "The list.")], result: .response(WorkList.self)
-      ) { _ in WebResponse(await self.list()) },
-      pauseRoute(.put, operation: "pauseJob", summary: "Pauses a background job on all nodes, until it is resumed."),
-      pauseRoute(.delete, operation: "resumeJob", summary: "Resumes a paused background job."),
+      Self.list.route { _, _ in await self.list() },
+      Self.pause.perform { request, _ in try await self.setPause(request, isPaused: true) },
+      Self.resume.perform { request, _ in try await self.setPause(request, isPaused: false) },
     ]
   }
+
+  public static let list = Operation<NoContent, WorkList>(
+    .get, "/jobs", access: .operations, listener: .admin, name: "jobs",
+    summary: "Lists this node's background jobs, repairs, compactions and streams, and the cluster's open encodes.",
+    command: ["work", "list"], answers: [(200, "The list.")])
+  public static let pause = Operation<NoContent, NoContent>(
+    .put, "/jobs/{name}/pause", access: .operations, listener: .admin, name: "pauseJob",
+    summary: "Pauses a background job on all nodes, until it is resumed.", command: ["work", "pause"],
+    answers: pauseAnswers)
+  public static let resume = Operation<NoContent, NoContent>(
+    .delete, "/jobs/{name}/pause", access: .operations, listener: .admin, name: "resumeJob",
+    summary: "Resumes a paused background job.", command: ["work", "resume"], answers: pauseAnswers)
+  private static let pauseAnswers = [
+    (204, "Every node follows within seconds. A round that has begun runs to its end."),
+    (404, "No job of this name can be paused."),
+  ]
 }

@@ -3,7 +3,6 @@
 import Base
 
 public struct FailureReport: APIObject, Sendable {
-  public static let path = "/failures"
   public static var blank: Self { Self() }
 
   public struct Failure: APIObject, Sendable {
