@@ -23,7 +23,7 @@ struct ProviderAudit {
         status = try Command.comparison(.get, arguments)
       }
       omission = status.error
-      if isStripe, omission == nil, status.comparedSeconds == nil { omission = "the upgrade is not finalized" }
+      if isStripe, omission == nil, status.comparedSeconds == nil { omission = "the comparison did not finish" }
     } catch { omission = "\(error)" }
   }
 

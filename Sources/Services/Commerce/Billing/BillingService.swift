@@ -40,8 +40,7 @@ public final class BillingService: Service {
     let metrics = BillingMetrics(logger: logger)
     let numbers = InvoiceNumbers(
       session: strong, seriesGuard: SeriesGuard(provider: provider, session: strong, clock: clock))
-    let queue = InvoiceQueue(
-      session: session, numbers: numbers, restores: restores, clock: clock, featureLevel: options.featureLevel)
+    let queue = InvoiceQueue(session: session, numbers: numbers, restores: restores, clock: clock)
     numbering = DocumentNumbering(numbers: numbers, queue: queue, metrics: metrics)
     let systems = options.events.map { events in
       events.urls.map {
@@ -54,8 +53,7 @@ public final class BillingService: Service {
       [Subscriber.customer($0, links: links, bounces: bounces, restores: restores, world: world)]
     }
     let subscribers = (systems ?? []) + (customer ?? [])
-    let shards = ScheduleShards(
-      session: strong, hostID: options.hostID, members: options.members, featureLevel: options.featureLevel)
+    let shards = ScheduleShards(session: strong, hostID: options.hostID, members: options.members)
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices),
       restores: restores, shards: shards, clock: clock, subscribers: subscribers.map(\.name), policy: { options.policy }

@@ -30,7 +30,7 @@ final class PlanSales: PlanSeller {
       "Use marquee billing grant or marquee billing change instead.")
   }
 
-  var supportsOwnPlans: Bool { store.level.allows(.ownPlans) }
+  var supportsOwnPlans: Bool { true }
 
   func offers(in country: String) async throws -> PlanOffers? {
     try await store.prices.displayedBook().offers(in: country, atMilliseconds: clock.wallMilliseconds)

@@ -108,10 +108,7 @@ extension Books {
   func payment(for invoice: Document, place: Int64?, returnURL: String?) -> Payment {
     var payment = Payment()
     payment.method = standing.card?.kind ?? .card
-    // An older node would send the same idempotency key without it.
-    if policy.level.allows(.providerComparison) {
-      payment.period = ChargedPeriod(invoice, of: standing.order?.subscription ?? standing.subscription)
-    }
+    payment.period = ChargedPeriod(invoice, of: standing.order?.subscription ?? standing.subscription)
     (payment.invoice, payment.currency, payment.amount) = (place, invoice.currency, toCharge(for: invoice))
     (payment.fromCredit, payment.cardID) = (invoice.total - payment.amount, standing.card?.id ?? "")
     (payment.returnURL, payment.beganMilliseconds) = (returnURL, nowMilliseconds)
@@ -220,20 +217,12 @@ extension Books {
   /// Takes the card that was given on the provider's page, if that is still the last one that it was sent to.
   public mutating func take(_ card: Card, of setupID: String) {
     guard standing.setupID == setupID else { return }
-    standing.card = storable(card)
+    standing.card = card
     standing.setupID = nil
     standing.isCardWarned = false
     standing.card?.addedMilliseconds = nowMilliseconds
     standing.isCardAtProvider = nil
     tell("card.changed", "The account has a new card.")
-  }
-
-  /// The card as every node can charge it.
-  func storable(_ card: Card) -> Card? {
-    var stored = card
-    // An older node would confirm the same payment without the mandate.
-    if !policy.level.allows(.importedSubscriptions) { stored.needsMandate = nil }
-    return card.kind == .card || policy.level.allows(.morePaymentMethods) ? stored : nil
   }
 
   /// Takes the provider's present record of a card.
@@ -266,7 +255,7 @@ extension Books {
   /// Takes the provider's answer about an imported customer's saved card.
   public mutating func take(savedCard card: Card?, of customerID: String) {
     guard standing.customerWithSavedCard == customerID else { return }
-    standing.card = card.flatMap(storable)
+    standing.card = card
     standing.isCardAtProvider = nil
   }
 
@@ -340,8 +329,6 @@ extension Books {
     guard var payment = payments[place: place], payment.state == .succeeded, let dispute = found.state else { return }
     let about = "payment \(place)"
     let amount = found.amount
-    // A node of level 2 would drop the record of later fees, and they would be booked again.
-    let fees = policy.level.allows(.disputeFees) ? found.fees : Array(found.fees.prefix(1))
     let began = start(of: found)
     payment.disputedMilliseconds = payment.disputedMilliseconds ?? began
     if found.isFraud, payment.isFraud == nil {
@@ -373,8 +360,8 @@ extension Books {
       if dispute == .lost, isThisPeriods { standing.mustEnd = "Its payment was charged back." }
       tell("dispute.\(dispute.rawValue)", "The dispute was \(dispute.rawValue).", payment: place)
     }
-    if dispute == payment.dispute, let first = fees.first {
-      let total = fees.filter { $0.currency == first.currency }.reduce(0) { $0 + $1.amount }
+    if dispute == payment.dispute, let first = found.fees.first {
+      let total = found.fees.filter { $0.currency == first.currency }.reduce(0) { $0 + $1.amount }
       book(about, in: first.currency, (.fees, .provider, total - (payment.disputeFees ?? first.amount)))
       payment.disputeFees = total
     }

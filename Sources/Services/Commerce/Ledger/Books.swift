@@ -126,7 +126,7 @@ public struct Books {
     var document = draft
     document.day = today
     document.seriesSuffix = seriesSuffix
-    if document.corrects == nil, policy.level.allows(.taxDetails) {
+    if document.corrects == nil {
       document.cardCountry = standing.card?.country
       document.ipCountry = standing.ipCountry
     }

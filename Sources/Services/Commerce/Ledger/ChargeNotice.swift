@@ -60,9 +60,7 @@ public enum ChargeNotice: String, Sendable {
   /// - Returns: false if no charge is coming.
   @discardableResult
   func issue(in books: inout Books) -> Bool {
-    guard books.policy.level.allows(.chargeNotices), let subscription = books.standing.subscription,
-      let renewal = books.nextRenewal
-    else { return false }
+    guard let subscription = books.standing.subscription, let renewal = books.nextRenewal else { return false }
     if let price = RenewalPrice(of: subscription, in: books), price.isLower {
       // The end of a sale must not raise what was announced.
       books.standing.subscription?.nextPrice = AgreedPrice(price.listing)
@@ -78,8 +76,7 @@ public enum ChargeNotice: String, Sendable {
   }
 
   private static func renewing(in books: Books) -> Subscription? {
-    guard books.policy.level.allows(.chargeNotices), let subscription = books.standing.subscription,
-      subscription.renewsNext, subscription.nextDay > books.today
+    guard let subscription = books.standing.subscription, subscription.renewsNext, subscription.nextDay > books.today
     else { return nil }
     return subscription
   }

@@ -26,7 +26,7 @@ public struct RenewalInstruction: StoredObject, Sendable {
   }
 
   static func record(in books: inout Books) {
-    guard books.policy.level.allows(.providerComparison), let subscription = books.standing.subscription else { return }
+    guard let subscription = books.standing.subscription else { return }
     var instruction = RenewalInstruction()
     instruction.milliseconds = max(books.nowMilliseconds, (books.standing.instruction?.milliseconds ?? 0) + 1)
     instruction.price = subscription.nextTerms == nil ? subscription.price : subscription.nextPrice

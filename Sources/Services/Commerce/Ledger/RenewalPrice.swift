@@ -54,7 +54,7 @@ struct RenewalPrice {
     let terms = subscription.nextTerms ?? subscription.terms
     guard let listed = books.listing(of: terms.id, on: day) else { return nil }
     listing = listed
-    guard books.policy.level.allows(.chargeNotices), !terms.isFree else { return }
+    guard !terms.isFree else { return }
     let lastNoticeDay = day + -books.policy.priceNoticeDays
     let notice = subscription.priceNotice.flatMap { $0.price.planID == terms.id ? $0 : nil }
     var agreed = Self.agreed(terms, of: subscription, in: books)

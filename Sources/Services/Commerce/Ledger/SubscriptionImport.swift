@@ -60,9 +60,9 @@ public struct SubscriptionImport {
 
   /// False once the customer or support has changed the subscription.
   private func isCorrectable(_ books: Books) -> Bool {
-    guard books.policy.level.allows(.chargeNotices), books.standing.instruction == nil, books.documents.isEmpty,
-      let known = books.standing.subscription
-    else { return false }
+    guard books.standing.instruction == nil, books.documents.isEmpty, let known = books.standing.subscription else {
+      return false
+    }
     return known.nextTerms == nil && known.pauseMonths == 0 && (!known.isEnding || known.isEndedByImport == true)
   }
 
@@ -125,7 +125,7 @@ public struct SubscriptionImport {
     else { return }
     standing.customerID = id
     standing.isCardAtProvider = true
-    standing.card = terms.card.flatMap(books.storable)
+    standing.card = terms.card
     if !terms.otherSubscriptions.isEmpty { standing.otherSubscriptions = terms.otherSubscriptions }
     books.standing = standing
   }

@@ -26,7 +26,7 @@ public struct Withdrawal: StoredObject, Sendable {
   /// The days that a new subscription would have; 0 if none.
   public static func offeredDays(in books: Books) -> Int64 {
     let wasUsed = books.standing.withdrawal?.usedDay.map { books.today - $0 < daysBetween } ?? false
-    return books.policy.level.allows(.chargeNotices) && !wasUsed ? books.policy.withdrawalDays : 0
+    return wasUsed ? 0 : books.policy.withdrawalDays
   }
 
   /// Nil if the account cannot withdraw.

@@ -122,7 +122,7 @@ public final class Stripe: PaymentProvider {
     // Otherwise its fee is known only later.
     fields += [("capture_method", "automatic"), ("metadata[reference]", "\(reference)")]
     if let period = payment.period { fields.append(("metadata[period]", period.json.text)) }
-    // Nodes of feature level 2 create and confirm at once, under the same key. Stripe serves only the first to use it.
+    // A stored payment of format 2 may have used this key with other fields, which Stripe answers with an error.
     let answer = try await client.ask(
       .post, "payment_intents", fields, once: "\(reference)", bearing: Self.lastingErrors)
     guard let error = answer["error"] else { return try Self.outcome(ofIntent: answer) }

@@ -33,7 +33,7 @@ private final class HeldMail: Mailer {
   init() throws {
     bed = try BillingBed()
     var options = BillingOptions(
-      provider: bed.provider, featureLevel: { .initial }, hostID: MemberList.hostID(0), members: { [] },
+      provider: bed.provider, featureLevel: { .newest }, hostID: MemberList.hostID(0), members: { [] },
       restoreEpoch: { 0 })
     post = Post(mailer: mail, site: "", brand: options.brand, clock: bed.loop.clock, logger: .silent)
     options.post = post

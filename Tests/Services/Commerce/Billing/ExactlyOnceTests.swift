@@ -99,7 +99,6 @@ import Web
   }
 
   @Test func aPurchaseCostsFewStatements() throws {
-    bed.level.current = .three
     try bed.add(2)
     try bed.choose("basic", as: 2)
     try bed.rest()

@@ -99,23 +99,4 @@ import Testing
     #expect(bed.bed.error("TRUNCATE marquee_strong.invoice_queue") == "")
     try expectEachNumberedOnce()
   }
-
-  /// During a rolling upgrade the level is lower, and for a moment after it the table may be missing.
-  @Test(arguments: [false, true]) func withoutTheQueueANodeNumbersItsOwnDocuments(isTableMissing: Bool) throws {
-    if isTableMissing {
-      #expect(bed.bed.error("DROP TABLE marquee_strong.invoice_queue") == "")
-    } else {
-      bed.level.current = .three
-    }
-    bed.runner.holds = Self.batch
-    let round = bed.loop.world.start { try await self.bed.service.runSchedule() }
-    bed.loop.drain()
-    let wake = try #require(bed.runner.held)
-    wake()
-    bed.loop.drain()
-    try round.get()
-    #expect(assigned == Array(Self.people))
-    #expect(isTableMissing || !bed.runner.statements.contains { $0.contains("invoice_queue") })
-    try expectEachNumberedOnce()
-  }
 }

@@ -58,16 +58,11 @@ extension BillingBed {
     try bed.ask(.get, "", as: person).json?["offers"]?.array?.compactMap { $0["plan_id"]?.string }
   }
 
-  @Test func oneBuiltInPlanCanBeSoldOnceEveryNodeReadsThat() throws {
+  @Test func oneBuiltInPlanCanBeSold() throws {
     let book = """
       {"from":"2027-01-03","sellers":{"XX":{"name":"a","address":"b","tax_id":"c"}},
        "markets":[{"countries":["DE"],"currency":"EUR","zone":"UTC","seller":"XX","prices":{"basic":499}}]}
       """
-    bed.level.current = .three
-    #expect(
-      try bed.staff(.post, "/billing/prices", book).problem == "level" && bed.publishOwnPlans().problem == "level")
-    #expect(try bed.adopt("basic", until: "2027-02-01") == "level")
-    bed.level.current = .four
     #expect(try bed.staff(.post, "/billing/prices", book).status == 200)
     #expect(try (0..<2).map { _ in try bed.staff(.delete, "/billing/prices/2027-01-03").status } == [200, 409])
     try bed.staff(.post, "/billing/prices", book)

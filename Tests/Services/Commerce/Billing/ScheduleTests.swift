@@ -27,15 +27,11 @@ import Web
     return nodes
   }
 
-  private func owned(by node: BillingService) -> [Int] {
-    node.store.shards.owned(in: JobRound(spawner: bed.loop.world.spawner) { $0.last == 7 })
-  }
-
   @Test(arguments: [(3, 6), (16, 1), (24, 1), (60, 1)])
   func anIdleNodeReadsFewShardsAndNoShardIsReadTwice(nodeCount: Int, maxReads: Int) throws {
     bed.cluster.count = nodeCount
     let nodes = try startNodes()
-    #expect(nodes.flatMap(owned).sorted() == Array(0..<max(16, nodeCount)))
+    #expect(nodes.flatMap(\.store.shards.owned).sorted() == Array(0..<max(16, nodeCount)))
     let reads = try nodes.map { node in
       _ = try bed.loop.run { try await node.store.restores.state() }
       bed.runner.reset()
@@ -48,25 +44,16 @@ import Web
   @Test(arguments: [[0], [3, 4, 19], Array(1..<20)]) func theShardsOfDeadNodesAreTakenOver(down: [Int]) throws {
     bed.cluster.count = 20
     bed.cluster.down = Set(down)
-    #expect(try startNodes().flatMap(owned).sorted() == Array(0..<20))
-  }
-
-  @Test func duringAnUpgradeTheOldShardsAndOwnersStay() throws {
-    bed.level.current = .three
-    bed.cluster.count = 24
-    try follow(on: bed.service)
-    #expect(bed.service.store.shards.count == 16 && owned(by: bed.service) == [7] && bed.runner.statements.isEmpty)
+    #expect(try startNodes().flatMap(\.store.shards.owned).sorted() == Array(0..<20))
   }
 
   @Test func noAccountIsForgottenWhenTheClusterGrowsAndShrinks() throws {
     let people = 1...8
-    bed.level.current = .three
     for person in people {
       try bed.add(person)
       try bed.choose("basic", as: person)
     }
     try bed.rest()
-    bed.level.current = .four
     for (payments, nodeCount) in [(2, 40), (3, 2)] {
       bed.cluster.count = nodeCount
       let nodes = try startNodes()
@@ -86,7 +73,7 @@ import Web
     #expect(bed.bed.error("TRUNCATE marquee_strong.billing_shard_count") == "")
     bed.loop.pass(.seconds(1))
     try follow(on: bed.service)
-    #expect(try startNodes().flatMap(owned).count == 24)
+    #expect(try startNodes().flatMap(\.store.shards.owned).count == 24)
   }
 
   /// The second row is already there, as after a change that was tried before.

@@ -202,11 +202,9 @@ import World
     #expect(balances["disputes"] == nil && balances["credits"] == credit && balances["fees"] == 1000)
   }
 
-  @Test func aLaterFeeOfADisputeIsBookedOnceEveryNodeCanRecordIt() throws {
+  @Test func aLaterFeeOfADisputeIsBooked() throws {
     try bed.choose("basic")
-    bed.level.current = .initial
-    #expect(try dispute("under_review", fees: [1500, 1500]) == "applied" && bed.check()["fees"] == 1500)
-    bed.level.current = .three
+    #expect(try dispute("under_review", fees: [1500]) == "applied" && bed.check()["fees"] == 1500)
     #expect(try dispute("under_review", fees: [1500, 1500]) == "applied" && bed.check()["fees"] == 3000)
   }
 

@@ -133,7 +133,7 @@ import World
 
   @Test func olderNodesSeeNoNewKindOfDifference() throws {
     try shop.subscribe()
-    bed.level.current = FeatureGate.providerComparison.level
+    bed.level.current = FeatureLevel(5)
     stripe.inquire(about: try shop.last("charge"))
     #expect(try shop.compare() == [])
   }

@@ -211,15 +211,13 @@ import Testing
       ])
   }
 
-  @Test func aFractionalTaxRateWaitsForTheUpgradeToEnd() throws {
+  @Test func aFractionalTaxRateIsCharged() throws {
     func publish(_ rate: String) throws -> SiteAnswer {
       let tax = #""tax":{"name":"Sales tax","basis_points":\#(rate),"is_included":false},"#
       return try bed.publish(country: "US", currency: "USD", basic: 1000, more: tax)
     }
-    bed.level.current = .initial
-    #expect(try publish("887.5").problem == "level" && publish("800.0").status == 200)
+    #expect(try publish("800.0").status == 200)
     #expect(try bed.staff(.get, "/billing/prices").text.contains(#""basis_points":800,"#))
-    bed.level.current = .three
     #expect(try publish("887.5").status == 200)
     try bed.add(country: "US")
     try bed.choose("basic")

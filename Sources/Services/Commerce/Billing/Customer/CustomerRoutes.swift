@@ -99,7 +99,7 @@ struct CustomerRoutes {
         .put, Self.root + "/details", access: .account, operation: "setBillingDetails",
         summary: "Replaces the details for the account's future invoices.", body: .request(BillingDetails.self),
         answers: [
-          (200, "The details."), BillingAnswer.malformed, (409, "The cluster is being upgraded."),
+          (200, "The details."), BillingAnswer.malformed,
           (429, "The daily limit of billing changes is reached."), BillingAnswer.noQuorum,
         ], result: .response(BillingDetails.self), handler: setDetails),
     ]
@@ -194,7 +194,6 @@ struct CustomerRoutes {
 
   private func setDetails(_ request: WebRequest) async throws -> WebResponse {
     let details = try BillingDetails(request: request.json)
-    try FeatureGate.taxDetails.require(for: "Billing details", at: store.level)
     var record = try await own(request)
     if let typed = details.region {
       let country = record.books.standing.country ?? ""
@@ -243,7 +242,7 @@ struct CustomerRoutes {
     let known = record.books.standing.customerID
     try await checks.admitCardPage(request, record)
     let usable = methods.filter { $0 != .sepaDebit || currency == "EUR" }
-    let offered = store.level.allows(.morePaymentMethods) && !usable.isEmpty ? usable : [.card]
+    let offered = usable.isEmpty ? [.card] : usable
     let setup: CardSetup
     do {
       setup = try await provider.beginSetup(

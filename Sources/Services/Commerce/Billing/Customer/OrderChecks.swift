@@ -46,7 +46,6 @@ final class OrderChecks {
   func admit(_ order: Order, with promotion: Promotion?, _ request: WebRequest, _ record: inout BillingRecord)
     async throws
   {
-    guard store.level.allows(.subscriptionSupport) else { return }
     let standing = record.books.standing
     if let other = standing.card?.country, other != standing.country, other == country(request.host) {
       throw Problem(

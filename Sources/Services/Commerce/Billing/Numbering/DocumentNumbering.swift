@@ -29,13 +29,9 @@ struct DocumentNumbering {
   /// - Parameter knownCount: later documents were issued a moment ago, so their numbers are not looked for.
   func collectOrQueue(_ record: BillingRecord, knownCount: Int) async throws -> [Int: Document] {
     try await resolve(record) { document, key in
-      if queue.isOpen {
-        if key.place <= knownCount, let serial = try await numbers.find([key], in: document.series)[key] {
-          return serial
-        }
-        if try await queue.submit(document, key, after: record.restore, attempt: record.tasks.stalls) { return nil }
-      }
-      return try await numbers.assign(key, in: document.series)
+      if key.place <= knownCount, let serial = try await numbers.find([key], in: document.series)[key] { return serial }
+      try await queue.submit(document, key, after: record.restore, attempt: record.tasks.stalls)
+      return nil
     }
   }
 

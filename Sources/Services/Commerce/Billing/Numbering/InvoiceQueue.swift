@@ -32,49 +32,32 @@ final class InvoiceQueue {
   private let numbers: InvoiceNumbers
   private let restores: RestoreLog
   private let clock: any Clock
-  private let featureLevel: () -> FeatureLevel
   private var nextSlot: Int64 = 0
 
-  init(
-    session: QuorumSession, numbers: InvoiceNumbers, restores: RestoreLog, clock: any Clock,
-    featureLevel: @escaping () -> FeatureLevel
-  ) {
+  init(session: QuorumSession, numbers: InvoiceNumbers, restores: RestoreLog, clock: any Clock) {
     self.session = session
     self.numbers = numbers
     self.restores = restores
     self.clock = clock
-    self.featureLevel = featureLevel
   }
-
-  /// Below level 4 the node that should read the queue may be of an older release.
-  var isOpen: Bool { featureLevel().allows(.shardedBilling) }
 
   /// - Parameters:
   ///   - restore: as it was when the document's series was chosen.
   ///   - attempt: counted from 0. A repeated one goes into a later slot, in case this node's clock is so far behind
   ///     that the current slot has already been read.
-  /// - Returns: false if the table has not been created yet.
-  func submit(_ document: Document, _ key: DocumentKey, after restore: RestoreState, attempt: Int64) async throws
-    -> Bool
-  {
+  func submit(_ document: Document, _ key: DocumentKey, after restore: RestoreState, attempt: Int64) async throws {
     let leadSeconds: Int64 = (1 << min(attempt, Self.maxLeadDoublings)) - 1
     let slot = (clock.wallMilliseconds + 1000 * leadSeconds) / Self.slotMilliseconds
-    do {
-      try await session.execute(
-        "INSERT INTO marquee_strong.invoice_queue (slot, series, user_id, document, series_suffix)"
-          + " VALUES (?, ?, ?, ?, ?)",
-        [.int(slot), .text(document.series)] + key.values + [.text(restore.seriesSuffixes.last ?? "")])
-      return true
-    } catch {
-      guard error.saysSchemaIsMissing else { throw error }
-      return false
-    }
+    try await session.execute(
+      "INSERT INTO marquee_strong.invoice_queue (slot, series, user_id, document, series_suffix)"
+        + " VALUES (?, ?, ?, ?, ?)",
+      [.int(slot), .text(document.series)] + key.values + [.text(restore.seriesSuffixes.last ?? "")])
   }
 
   /// If two nodes run it during a failover, `InvoiceNumbers` keeps them from numbering a document twice.
   var job: BackgroundJob {
     BackgroundJob("billing_numbers", every: .milliseconds(Self.slotMilliseconds)) { [self] round in
-      guard isOpen, round.owns("invoice_numbers") else { return }
+      guard round.owns("invoice_numbers") else { return }
       let now = clock.wallMilliseconds
       let oldest = (now - Self.lookBackMilliseconds) / Self.slotMilliseconds
       let end = (now - Self.marginMilliseconds) / Self.slotMilliseconds

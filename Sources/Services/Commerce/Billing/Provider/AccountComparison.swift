@@ -96,8 +96,8 @@ struct AccountComparison {
   /// - Returns: whether the ledger has changed.
   @discardableResult
   func compareRefunds(ofPayment place: Int64, in record: inout BillingRecord) async throws -> Bool {
-    guard store.level.allows(.providerComparison), let records, let payment = record.books.payments[place: place],
-      payment.state == .succeeded, let id = payment.providerID
+    guard let records, let payment = record.books.payments[place: place], payment.state == .succeeded,
+      let id = payment.providerID
     else { return false }
     let refunds = try await records.refunds(ofCharge: id, Reference(record.id, payment: place))
     let own = refunds.filter { $0.refund != nil }.sorted { ($0.refund ?? 0) < ($1.refund ?? 0) }

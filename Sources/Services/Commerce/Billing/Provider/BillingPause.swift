@@ -51,8 +51,6 @@ final class BillingPause {
   /// Keeps the finding and the metric current on a node that gets no billing requests.
   var job: BackgroundJob {
     BackgroundJob("billing_pause", every: .seconds(2)) { [self] round in
-      _ = try await store.restores.state()
-      guard store.level.allows(.billingClock) else { return }
       try await store.restores.advanceClock(isOwner: round.owns("billing_clock"))
     }
   }

@@ -53,9 +53,7 @@ final class ProviderComparison {
   private var store: BillingStore { handler.processor.store }
   private var differences: DifferenceTable { handler.comparison.differences }
   private var checkpoints: Checkpoints { Checkpoints(session: store.strong) }
-  private var records: (any ProviderRecords)? {
-    store.level.allows(.providerComparison) ? handler.comparison.records : nil
-  }
+  private var records: (any ProviderRecords)? { handler.comparison.records }
 
   /// 0 where there is nothing to compare with.
   var ageSeconds: Int {
@@ -94,7 +92,7 @@ final class ProviderComparison {
   /// - Parameter maxAge: as `Session.sharing` takes it.
   func refreshStatus(maxAge: Duration = .zero) async throws {
     let session = store.strong.sharing(maxAge: maxAge)
-    status.hasProvider = handler.comparison.records != nil
+    status.hasProvider = records != nil
     status.differences = try await DifferenceTable(session: session, clock: clock, level: differences.level).open()
     guard records != nil else { return }
     let events: Position? = try await Checkpoints(session: session).read(ProviderFeed.events.rawValue)

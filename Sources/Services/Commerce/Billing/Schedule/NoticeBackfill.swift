@@ -32,7 +32,7 @@ final class NoticeBackfill {
 
   var job: BackgroundJob {
     BackgroundJob(Self.name, every: .seconds(2), isPausable: true) { [self] round in
-      guard clock.now >= idleUntil, store.level.allows(.chargeNotices), round.owns(Self.name),
+      guard clock.now >= idleUntil, round.owns(Self.name),
         try await !store.restores.state().isPaused
       else { return }
       let checkpoints = Checkpoints(session: store.strong)

@@ -57,7 +57,7 @@ final class Schedule {
   var job: BackgroundJob {
     BackgroundJob("billing_schedule", every: .seconds(2), isPausable: true) { [self] round in
       guard try await !restores.state().isPaused else { return }
-      let owned = assignment.owned(in: round)
+      let owned = assignment.owned
       shards = Dictionary(uniqueKeysWithValues: owned.map { ($0, shards[$0] ?? Shard()) })
       let atOnce = assignment.spansDatacenters ? Self.accountsAtOnceAcrossDatacenters : Self.accountsAtOnce
       var cursors = owned.map { start(of: $0, pageRows: 2 * atOnce) }

@@ -13,7 +13,6 @@ final class ScheduleShards {
     "marquee_strong.billing_shard_count",
     "How many shards billing_due has, in one row (scope is 'all'). Without the row it has 16. It must never fall.",
     "(scope TEXT PRIMARY KEY, shards INT)")
-  /// All that releases below feature level 4 read.
   private static let minCount = 16
 
   /// As far as this node knows.
@@ -21,16 +20,11 @@ final class ScheduleShards {
   private let session: StrongSession
   private let hostID: UUID
   private let members: () -> [ClusterMember]
-  private let featureLevel: () -> FeatureLevel
 
-  init(
-    session: StrongSession, hostID: UUID, members: @escaping () -> [ClusterMember],
-    featureLevel: @escaping () -> FeatureLevel
-  ) {
+  init(session: StrongSession, hostID: UUID, members: @escaping () -> [ClusterMember]) {
     self.session = session
     self.hostID = hostID
     self.members = members
-    self.featureLevel = featureLevel
   }
 
   var spansDatacenters: Bool { Set(members().map(\.datacenter)).count > 1 }
@@ -38,10 +32,8 @@ final class ScheduleShards {
   func shard(of account: UUID) -> Int { Int((account.high ^ account.low) % UInt64(count)) }
 
   /// The shards that this node works on. They are dealt to the members in the order of their host IDs, and those of a
-  /// member that is down go to the next live one.
-  func owned(in round: JobRound) -> [Int] {
-    // Older releases go by the token ring, and all nodes must use the same rule.
-    guard featureLevel().allows(.shardedBilling) else { return (0..<count).filter { round.owns(Int32($0)) } }
+  /// member that is down go to the next live one. All nodes must use the same rule, also during an upgrade.
+  var owned: [Int] {
     let ordered = members().sorted { $0.hostID < $1.hostID }
     guard var position = ordered.firstIndex(where: { $0.hostID == hostID }) else { return [] }
     var shards: [Int] = []
@@ -59,10 +51,7 @@ final class ScheduleShards {
   /// Reads the count, and raises it if the cluster has grown.
   private func follow() async throws {
     let select = SimpleStatement("SELECT shards FROM marquee_strong.billing_shard_count WHERE scope = 'all'", [])
-    let shared = session.sharing(maxAge: .seconds(5))
-    guard featureLevel().allows(.shardedBilling), let rows = try await shared.readCommittedIfCreated(select) else {
-      return
-    }
+    let rows = try await session.sharing(maxAge: .seconds(5)).readCommitted(select)
     let stored: Int? = try rows.first?.optional("shards")
     count = max(count, stored ?? 0)
     // After a restore the stored count may be lower than the one that this node has used.

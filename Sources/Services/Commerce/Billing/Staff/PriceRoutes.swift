@@ -31,7 +31,7 @@ struct PriceRoutes {
         .post, "/prices", "publishPrices", "Publishes a price book version, which takes effect on its from date.",
         .request(PriceBookRequest.self), maxBodyBytes: PriceBook.maxBytes
       ) { request in
-        try await self.store.prices.publish(request.json.json, at: self.store.level)
+        try await self.store.prices.publish(request.json.json)
         return EmptyObject.blank
       },
       operate(
@@ -49,7 +49,6 @@ struct PriceRoutes {
           throw request.json["until"].refused("The date is in the past.")
         }
         promotion.maxUses = body.maxUses.map { Int64($0) }
-        if body.maxUses != nil { try FeatureGate.subscriptionSupport.require(for: "A limit of uses", at: store.level) }
         try await self.codes.add(promotion)
         return try await codes.promotion(promotion.code)
       },
@@ -67,7 +66,6 @@ struct PriceRoutes {
         ],
         result: .response(Promotion.self)
       ) { request in
-        try FeatureGate.subscriptionSupport.require(for: "Ending a promotion", at: store.level)
         let stored = try await codes.promotion(request.parameter("code").text(maxBytes: 64))
         var ended = stored
         ended.isEnded = true

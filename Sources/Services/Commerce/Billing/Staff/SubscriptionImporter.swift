@@ -38,15 +38,11 @@ struct SubscriptionImporter {
   }
 
   func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport {
-    try FeatureGate.importedSubscriptions.require(for: "Importing subscriptions", at: store.level)
     try await store.restores.state().requireRunning()
     let prices = try await store.prices.book(maxAge: .seconds(1))
     let terms = try ImportedTerms(
       imported, customer: await customer(ImportedTerms.checked(customerID: imported.customerID), for: account),
       prices: prices, nowMilliseconds: processor.clock.wallMilliseconds)
-    if terms.hasOwnPrice || terms.subscriptionToStop != nil {
-      try FeatureGate.chargeNotices.require(for: "Importing a customer's own terms", at: store.level)
-    }
     let record = try await store.read(account)
     var books = record.books
     var preview = SubscriptionImport(terms)

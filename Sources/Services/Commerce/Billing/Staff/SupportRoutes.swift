@@ -116,9 +116,6 @@ struct SupportRoutes {
   private func adjust(_ request: WebRequest, _ record: inout BillingRecord) async throws -> NumberedAdjustment {
     let body = try AdjustmentRequest(request: request.json)
     if body.kind != .cancel { try record.restore.requireRunning() }
-    if ![.refund, .credit, .moreDays].contains(body.kind) {
-      try FeatureGate.subscriptionSupport.require(for: "Changing a customer's subscription", at: store.level)
-    }
     if body.kind == .grant, let user = try await store.strong.read(UserTable.terms(of: record.id)) {
       record.books.standing.country = try record.books.standing.country ?? user.country
     } else if record.version == 0 || body.kind == .grant {

@@ -86,8 +86,6 @@ final class BillingStore {
   private let subscribers: [String]
   private let policy: () -> BillingPolicy
 
-  var level: FeatureLevel { policy().level }
-
   init(
     session: QuorumSession, prices: Prices, restores: RestoreLog, shards: ScheduleShards, clock: any Clock,
     subscribers: [String], policy: @escaping () -> BillingPolicy

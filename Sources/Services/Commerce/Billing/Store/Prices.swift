@@ -108,9 +108,8 @@ final class Prices {
     return version
   }
 
-  /// - Throws: 400 where it is no price book; 409 where its day is taken or too near, or a node of the cluster's level
-  ///   could not read it.
-  func publish(_ book: JSON, at level: FeatureLevel) async throws {
+  /// - Throws: 400 where it is no price book; 409 where its day is taken or too near.
+  func publish(_ book: JSON) async throws {
     let published = try await published()
     var json = PriceBook.normalized(book)
     let isImmediate = json["from"] == "now"
@@ -119,9 +118,6 @@ final class Prices {
     if isImmediate { json = PriceBook.dated(json, from: day.json) }
     var version = try PriceBook.Version(RequestValue(json))
     version.isImmediate = isImmediate
-    if let feature = version.level3Feature { try FeatureGate.widerPriceBooks.require(for: feature, at: level) }
-    if let feature = version.level4Feature { try FeatureGate.ownPlans.require(for: feature, at: level) }
-    if version.hasRegions { try FeatureGate.taxDetails.require(for: "A market for a region", at: level) }
     try version.checkIntervals(against: parse(published))
     let sameDay = published.last { $0.day == version.from }
     guard sameDay.map({ PriceBook.normalized($0.json) }) != json else { return }
@@ -160,13 +156,6 @@ final class Prices {
         409, "price-book", "No version of that day can be withdrawn",
         "Name the day of a version that takes effect on or after \(earliestDay).")
     }
-  }
-}
-
-extension FeatureGate {
-  func require(for action: String, at current: FeatureLevel) throws(Problem) {
-    guard !current.allows(self) else { return }
-    throw Problem(409, "level", "The cluster's feature level is too low", "\(level.refusal(of: action, at: current)).")
   }
 }
 
