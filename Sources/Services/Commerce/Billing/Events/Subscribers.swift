@@ -81,7 +81,7 @@ final class Subscriber {
         return false
       }
       try await post.brand.load()
-      let details = try await ifTableExists { try await session.strong.readCommitted(AccountDetails.of(account)) }
+      let details = try await session.strong.readCommitted(AccountDetails.of(account))
       let translator = post.brand.translator(for: details?.language)
       let email = BillingEmail(t: translator).email(
         about: event, site: post.site, cancellationPath: links.path(for: account, email: address))

@@ -32,7 +32,7 @@ struct DifferenceTable {
   func raise(_ difference: Difference) async throws {
     guard accepts(difference.kind) else { return }
     let resolved = SimpleStatement("SELECT id FROM \(Self.name) WHERE scope = ?", [.text(difference.id)])
-    guard let rows = try await session.readCommittedIfCreated(resolved), rows.first == nil else { return }
+    guard try await session.readCommitted(resolved).first == nil else { return }
     var dated = difference
     dated.foundMilliseconds = clock.wallMilliseconds
     _ = try await session.settle(Self.insert, [.text("open")] + Self.key(dated) + [.text(dated.json.text)])
@@ -66,8 +66,8 @@ struct DifferenceTable {
 
   private func select(_ rest: String, _ values: [CQLValue]) async throws -> [Difference] {
     let select = SimpleStatement("SELECT body FROM \(Self.name) WHERE scope = 'open' \(rest)", values)
-    return try await session.readCommittedIfCreated(select)?.map {
+    return try await session.readCommitted(select).map {
       Difference(response: try JSON(parsing: $0.required("body") as String))
-    } ?? []
+    }
   }
 }

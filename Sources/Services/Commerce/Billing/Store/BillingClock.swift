@@ -22,7 +22,7 @@ struct BillingClock {
   static func read(in session: StrongSession) async throws(QueryFailure) -> BillingClock {
     let select = SimpleStatement(
       "SELECT ran_second, resumed_second FROM marquee_strong.billing_clock WHERE scope = 'all'")
-    let row = try await session.readCommittedIfCreated(select)?.first
+    let row = try await session.readCommitted(select).first
     return BillingClock(
       ranSeconds: try row?.optional("ran_second"), resumedSeconds: try row?.optional("resumed_second"))
   }

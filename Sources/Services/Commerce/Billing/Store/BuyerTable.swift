@@ -25,9 +25,9 @@ public struct BuyerTable {
   func versions(of account: UUID, upTo document: Int64 = .max) async throws -> [Buyer] {
     let select = SimpleStatement(
       "SELECT body FROM \(Self.name) WHERE user_id = ? AND first_document <= ?", [.uuid(account), .int(document)])
-    return try await session.strong.readCommittedIfCreated(select)?.map {
+    return try await session.strong.readCommitted(select).map {
       Buyer(response: try JSON(parsing: $0.required("body") as String))
-    } ?? []
+    }
   }
 
   func set(_ buyer: Buyer, of record: BillingRecord) async throws {
@@ -37,10 +37,8 @@ public struct BuyerTable {
   }
 
   func erase(_ account: UUID, clock: any Clock) async throws {
-    try await ifTableExists {
-      try await session.execute(
-        "DELETE FROM \(Self.name) WHERE user_id = ?", [.uuid(account)],
-        options: SessionOptions(timestampMicroseconds: Person.endMicroseconds(clock)))
-    }
+    try await session.execute(
+      "DELETE FROM \(Self.name) WHERE user_id = ?", [.uuid(account)],
+      options: SessionOptions(timestampMicroseconds: Person.endMicroseconds(clock)))
   }
 }

@@ -16,7 +16,7 @@ struct Checkpoints {
 
   func read<Value: StoredObject>(_ name: String) async throws -> Value? {
     let select = SimpleStatement("SELECT body FROM marquee_strong.billing_checkpoints WHERE name = ?", [.text(name)])
-    return try await session.readCommittedIfCreated(select)?.first?.body()
+    return try await session.readCommitted(select).first?.body()
   }
 
   /// A lightweight transaction, so that no node's clock decides which write lasts.

@@ -62,17 +62,12 @@ final class RestoreLog {
     let epochBefore = epoch()
     let began = world.clock.now
     var state = RestoreState()
-    do {
-      for row in try await session.read("SELECT * FROM marquee_strong.billing_restores WHERE scope = 'all'") {
-        let seconds: Int64 = try row.required("restored_second")
-        if !state.awaitsComparison { state.gapSeconds = seconds }
-        state.restoredSeconds = seconds
-        state.seriesSuffixes.append(try row.required("series_suffix"))
-        state.awaitsComparison = try row.required("is_paused")
-      }
-    } catch {
-      // During an upgrade the table may not exist yet.
-      guard error.saysSchemaIsMissing else { throw error }
+    for row in try await session.read("SELECT * FROM marquee_strong.billing_restores WHERE scope = 'all'") {
+      let seconds: Int64 = try row.required("restored_second")
+      if !state.awaitsComparison { state.gapSeconds = seconds }
+      state.restoredSeconds = seconds
+      state.seriesSuffixes.append(try row.required("series_suffix"))
+      state.awaitsComparison = try row.required("is_paused")
     }
     state.clock = try await BillingClock.read(in: session)
     state.hasTimeGap = state.clock.hasGap(at: world.clock.wallSeconds)
