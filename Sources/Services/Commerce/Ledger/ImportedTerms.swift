@@ -24,8 +24,6 @@ public struct ImportedTerms {
   public private(set) var unpaidSubscription: ProviderSubscription?
   public private(set) var warnings: [String] = []
 
-  public var hasOwnPrice: Bool { listing?.isOwnPrice == true }
-
   /// - Parameter customer: nil if the row names none, or Stripe does not know them.
   public init(
     _ imported: ImportedSubscription, customer: ProviderCustomer?, prices: PriceBook, nowMilliseconds: Int64

@@ -116,13 +116,13 @@ public struct PriceBook {
     fileprivate var markets: [String: Market] = [:]
     /// In the book's order.
     private(set) var listed: [(countries: [String], market: Market)] = []
-    private(set) var sellers: [Seller] = []
 
     /// - Parameter value: as `Cluster/schema/prices.json` shows it.
     /// - Throws: 400, with the member that is wrong.
     public init(_ value: RequestValue) throws(Problem) {
       from = try value.object(of: ["from", "plans", "sellers", "markets"])["from"].day()
       planList = try PlanList(value.optional("plans"))
+      var sellers: [Seller] = []
       for (id, named) in try value["sellers"].members() {
         guard id.utf8.count <= 8, id.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
           throw named.refused("A seller ID must be at most 8 capital letters. It is the prefix of its invoice numbers.")
@@ -160,8 +160,6 @@ public struct PriceBook {
       }
       for place in markets.keys { markets[place]?.regions = regions }
     }
-
-    public var hasRegions: Bool { markets.keys.contains { $0.count > 2 } }
 
     fileprivate func market(_ place: String) -> Market? { markets[place] ?? markets[String(place.prefix(2))] }
 
