@@ -82,7 +82,7 @@ public final class TestProvider: PaymentProvider {
 
   public init(session: AvailableSession, world: World, brand: Brand = Brand()) {
     self.brand = brand
-    available = session
+    available = session.acceptingOneReplica
     self.session = session.strong
     self.world = world
     webhookSecret = world.entropy.bytes(32)
