@@ -68,7 +68,7 @@ extension Command {
       command("replay", "Resends an account's events to billing.event_urls.", [], [after]) {
         var body = ReplayRequest.blank
         body.after = try $0.arguments.integer("--after", in: 0...Int.max, default: 0)
-        _ = try $0.ask(.post, "/replays", body)
+        try BillingService.replayEvents.call($0.id, input: body).sendToBilling($0.arguments)
         return CommandResult(body.json, "the events will be resent within seconds")
       },
       command("skip", "Advances an account's calendar (test provider only).", ["DAYS"]) { try $0.skip() },
@@ -78,7 +78,7 @@ extension Command {
 
 private struct Customer {
   let arguments: Arguments
-  private let id: String
+  let id: String
 
   init(_ arguments: Arguments) throws {
     self.arguments = arguments
@@ -89,23 +89,23 @@ private struct Customer {
     id = found.map { CustomerAccount(response: $0).userID.description } ?? name
   }
 
-  func ask(_ method: FetchMethod, _ path: String, _ body: (any APIObject)? = nil) throws -> JSON {
-    try Command.billing(method, "/accounts/\(id)\(path)", arguments, body?.requestJSON, scope: "support")
-  }
-
   // MARK: Reading
 
+  private func read() throws -> OperationCall<NoContent, CustomerBilling>.Answer {
+    try BillingService.customerBilling.call(id).sendToBilling(arguments)
+  }
+
   func overview() throws -> CommandResult {
-    let answer = try ask(.get, "")
-    let all = CustomerBilling(response: answer)
-    let documents = [Document](.array(all.documents)) ?? []
+    let answer = try read()
+    let all = answer.value
+    let documents = all.documents.map(\.document)
     let issued = documents.map { one in
       [
         one.number ?? "", "\(one.day)", Currency.text(one.corrects == nil ? one.total : -one.total, in: one.currency),
         one.lines.first?.text ?? "",
       ]
     }
-    let payments = zip(1..., [Payment](JSON.array(all.payments)) ?? []).map { place, one in
+    let payments = zip(1..., all.payments).map { place, one in
       let refunds = one.refunds.map {
         "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)"
           + ($0.isExternal == true ? " at Stripe" : "")
@@ -121,12 +121,12 @@ private struct Customer {
       (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
     ]
     let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
-    return CommandResult(answer, ([summary(all)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
+    return CommandResult(answer.json, ([summary(all)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   /// A table, if there are any.
   private func adjustments(in all: CustomerBilling) -> [String] {
-    let rows = zip(1..., [Adjustment](.array(all.adjustments)) ?? []).map { place, one in
+    let rows = zip(1..., all.adjustments).map { place, one in
       ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
     }
     let heads = ["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"]
@@ -163,27 +163,28 @@ private struct Customer {
   func history() throws -> CommandResult {
     var events: [Event] = []
     while true {
-      let page = BillingEvents(response: try ask(.get, "/events?after=\(events.count)"))
-      guard let more = [Event](.array(page.events)), !more.isEmpty else { break }
-      events += more
+      let call = BillingService.customerEvents.call(id, query: ["after": "\(events.count)"])
+      let page = try call.sendToBilling(arguments).value.items
+      if page.isEmpty { break }
+      events += page.map(\.event)
     }
     let rows = zip(1..., events).map { ["\($0)", "\($1.day)", $1.type, $1.text] }
-    let all = CustomerBilling(response: try ask(.get, ""))
+    let all = try read().value
     return CommandResult(
-      .object(["events": events.json, "adjustments": .array(all.adjustments)]),
+      .object(["events": events.apiJSON, "adjustments": all.adjustments.apiJSON]),
       ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   // MARK: Changing
 
   func adjust(_ kind: Adjustment.Kind) throws -> CommandResult {
-    let all = CustomerBilling(response: try ask(.get, ""))
+    let all = try read().value
     var body = AdjustmentRequest.blank
     body.kind = kind
     body.reason = arguments.text("--reason") ?? ""
     if kind == .refund { body.payment = try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) }
     let payment = body.payment.flatMap { all.payments[place: Int64($0)] }
-    let currency = payment?["currency"]?.string ?? all.currency
+    let currency = payment?.currency ?? all.currency
     body.amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
       kind == .moreDays
         ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
@@ -191,7 +192,7 @@ private struct Customer {
     }
     if kind == .refund, arguments.has("--additional") { body.isAdditional = true }
     return try send(body) { after in
-      let refund = after.payments[place: body.payment.map { Int64($0) }].flatMap { Payment($0) }?.refunds.last
+      let refund = after.payments[place: body.payment.map { Int64($0) }]?.refunds.last
       if refund?.state == .pending { return "the provider has not completed the refund yet; it is retried" }
       if refund?.state == .failed { return "the provider could not refund it, so it has become credit" }
       guard after.refundable[place: body.payment.map { Int64($0) }] == 0, let renewal = after.renewal else {
@@ -212,39 +213,38 @@ private struct Customer {
 
   /// - Parameter note: says what follows from it, given the account afterwards.
   private func send(_ body: AdjustmentRequest, note: (CustomerBilling) -> String?) throws -> CommandResult {
-    let answer: JSON
-    do { answer = try ask(.post, "/adjustments", body) } catch let failure as CommandFailure
-      where failure.problem == nil
-    {
+    let answer: OperationCall<AdjustmentRequest, NumberedAdjustment>.Answer
+    do {
+      answer = try BillingService.adjust.call(id, input: body).sendToBilling(arguments)
+    } catch let failure as CommandFailure where failure.problem == nil {
       throw CommandFailure(
         "\(failure); it may have been made, so check `marquee billing show` before you repeat it",
         status: failure.status)
     }
-    let numbered = NumberedAdjustment(answer) ?? NumberedAdjustment()
-    let made = numbered.adjustment
-    let number = numbered.number
+    let made = answer.value.adjustment
+    let number = answer.value.number
     let pending = "needs another staff member to run `marquee billing approve \(arguments.words[0]) \(number)`"
     let outcome = "\(Self.words(made)): \(made.state == .waiting ? pending : "done")"
-    let after = (try? ask(.get, "")).flatMap { note(CustomerBilling(response: $0)) }
-    return CommandResult(answer, lines: [outcome, after].compactMap(\.self))
+    let after = (try? read().value).flatMap(note)
+    return CommandResult(answer.json, lines: [outcome, after].compactMap(\.self))
   }
 
   func review(isApproved: Bool) throws -> CommandResult {
     let number = try arguments.integer(word: 1, called: "ADJUSTMENT", in: 1...1_000_000)
     var body = AdjustmentReview.blank
     body.isApproved = isApproved
-    let answer = try ask(.put, "/adjustments/\(number)", body)
-    let made = Adjustment(answer) ?? Adjustment()
-    return CommandResult(answer, "\(Self.words(made)): \(made.state.rawValue)")
+    let answer = try BillingService.reviewAdjustment.call(id, "\(number)", input: body).sendToBilling(arguments)
+    let made = answer.value
+    return CommandResult(answer.json, "\(Self.words(made)): \(made.state.rawValue)")
   }
 
   func skip() throws -> CommandResult {
     var body = TestClockRequest.blank
     body.daysAhead = try arguments.integer(word: 1, called: "DAYS", in: 1...3650)
-    body.daysAhead += Int(CustomerBilling(response: try ask(.get, "")).standing.daysAhead)
-    let clock = try ask(.put, "/clock", body)
-    let today = TestClockDate(response: clock).today
+    body.daysAhead += Int(try read().value.standing.daysAhead)
+    let clock = try BillingService.moveTestClock.call(id, input: body).sendToBilling(arguments)
+    let today = clock.value.today
     return CommandResult(
-      clock, "the date for \(arguments.words[0]) is now \(today); anything due is processed within seconds")
+      clock.json, "the date for \(arguments.words[0]) is now \(today); anything due is processed within seconds")
   }
 }

@@ -6,6 +6,7 @@ import CLI
 import Connect
 import Ledger
 import LocalSystem
+import Web
 import World
 
 extension Command {
@@ -33,61 +34,30 @@ extension Command {
         let tables = TextTable.lines(version.planSummary) + [""] + TextTable.lines(version.summary)
         return CommandResult(book, lines: tables + ["these prices apply from \(version.from)"])
       },
-      .remote(["billing", "withdraw"], "Withdraws a price book that is at least two days ahead.", positions: ["DAY"]) {
-        guard let day = Day($0.words[0].json) else { throw UsageFailure(message: "DAY must be like 2027-04-03") }
-        _ = try billing(.delete, "/prices/\(day)", $0, nil)
-        return CommandResult(.object(["from": day.json]), "the prices of \(day) were withdrawn")
+      BillingService.withdrawPrices.command("billing", positions: ["DAY"]) { given in
+        guard let day = Day(.string(given[0])) else { throw UsageFailure(message: "DAY must be like 2027-04-03") }
+        try given.sendToBilling()
+        return CommandResult("from", "\(day)", "the prices of \(day) were withdrawn")
       },
-      .remote(
-        ["billing", "promotion"], "Creates a code for a percentage off the first months.",
-        positions: ["CODE", "PERCENT", "MONTHS"],
-        options: [
-          OptionRule(name: "--until", value: "DAY", help: "The first day on which the code is no longer accepted."),
-          OptionRule(name: "--max-uses", value: "N", help: "How many accounts may use the code (default: any number)."),
-        ], notes: "To change a code's limits, repeat it with the same discount."
-      ) { arguments in
-        var body = PromotionRequest.blank
-        body.code = arguments.words[0]
-        body.percent = try arguments.integer(word: 1, called: "PERCENT", in: 1...100)
-        body.months = try arguments.integer(word: 2, called: "MONTHS", in: 1...36)
-        body.until = arguments.text("--until")
-        if arguments.has("--max-uses") {
-          body.maxUses = try arguments.integer("--max-uses", in: 1...1_000_000, default: 1)
-        }
-        let promotion = try billing(.post, "/promotions", arguments, body.requestJSON)
-        return CommandResult(promotion, Promotion(promotion)?.code ?? "")
-      },
-      .remote(["billing", "promotions"], "Lists the promotion codes.", promotions),
-      .remote(
-        ["billing", "end-promotion"], "Ends a promotion code. Its users keep their discount.", positions: ["CODE"]
+      BillingService.addPromotion.command(
+        "billing", notes: "To change a code's limits, repeat it with the same discount."
       ) {
-        let ended = try billing(.delete, "/promotions/\(inPath($0.words[0]))", $0, nil, scope: "support")
-        return CommandResult(ended, "\(Promotion(ended)?.code ?? "") is no longer accepted")
+        let added = try $0.sendToBilling()
+        return CommandResult(added.json, added.value.code)
       },
-      .remote(["billing", "gift"], "Creates a single-use gift code.", positions: ["AMOUNT", "CURRENCY"]) { arguments in
-        var body = GiftRequest.blank
-        body.currency = arguments.words[1]
-        body.amount = try amount(arguments.words[0], in: body.currency)
-        let gift = try billing(.post, "/gifts", arguments, body.requestJSON)
-        return CommandResult(gift, GiftCode(response: gift).code)
+      BillingService.promotions.command("billing", promotions),
+      BillingService.endPromotion.command("billing") {
+        let ended = try $0.sendToBilling()
+        return CommandResult(ended.json, "\(ended.value.code) is no longer accepted")
+      },
+      BillingService.addGift.command("billing", positions: ["AMOUNT"]) {
+        var given = $0
+        given.set("amount", to: .integer(try amount(given[0], in: given[1])))
+        let gift = try given.sendToBilling()
+        return CommandResult(gift.json, gift.value.code)
       },
       resumeBillingCommand,
     ] + ledgerCommands + differenceCommands
-  }
-
-  static func billing(
-    _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ body: JSON?, scope: String = "operations"
-  ) throws -> JSON {
-    do {
-      return try operate(
-        method, "/billing" + path, arguments, "billing", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none,
-        isOnce: method == .post)
-    } catch let failure as CommandFailure where failure.problem == "not-found" && !path.contains("adjustments") {
-      throw CommandFailure(
-        "billing\(path.hasSuffix("/clock") ? " with the test provider" : "") is not enabled on this node; set"
-          + " billing.provider"
-      )
-    }
   }
 
   static func amount(_ text: String, in code: String) throws -> Int64 {
@@ -101,34 +71,36 @@ extension Command {
     return amount
   }
 
-  private static func promotions(_ arguments: Arguments) throws -> CommandResult {
-    let answer = try billing(.get, "/promotions", arguments, nil, scope: "support")
-    let rows = PromotionList(response: answer).promotions.map { json -> [String] in
-      let promotion = Promotion(json) ?? Promotion()
-      let uses = promotion.maxUses.map { "\(json["uses"]?.integer ?? 0) of \($0)" } ?? "no limit"
+  private static func promotions(_ given: OperationArguments<NoContent, APIList<ListedPromotion>>) throws
+    -> CommandResult
+  {
+    let answer = try given.sendToBilling()
+    let rows = answer.value.items.map { listed -> [String] in
+      let promotion = listed.promotion
+      let uses = promotion.maxUses.map { "\(listed.uses ?? 0) of \($0)" } ?? "no limit"
       let end = promotion.isEnded == true ? "ended" : promotion.until?.description
       return [promotion.code, "\(promotion.percent)%", "\(promotion.months)", uses, end ?? "-"]
     }
-    if rows.isEmpty { return CommandResult(answer, "there are no promotions") }
-    return CommandResult(answer, lines: TextTable.lines([["CODE", "DISCOUNT", "MONTHS", "USES", "UNTIL"]] + rows))
+    if rows.isEmpty { return CommandResult(answer.json, "there are no promotions") }
+    return CommandResult(answer.json, lines: TextTable.lines([["CODE", "DISCOUNT", "MONTHS", "USES", "UNTIL"]] + rows))
   }
 
   private static func publishedPrices(_ arguments: Arguments) throws -> PriceBookVersions {
-    PriceBookVersions(response: try billing(.get, "/prices", arguments, nil))
+    try BillingService.priceBook.call().sendToBilling(arguments).value
   }
 
   private static func currentPrices(_ arguments: Arguments) throws -> JSON {
     let published = try publishedPrices(arguments)
-    guard let day = Day((arguments.text(onDay.name) ?? published.today).json)?.description else {
+    guard let day = Day(.string(arguments.text(onDay.name) ?? published.today))?.description else {
       throw UsageFailure(message: "--on must be a day such as 2027-04-03")
     }
-    guard let book = published.versions.last(where: { $0.firstDay <= day }) ?? published.versions.first else {
+    guard let book = published.versions.last(where: { $0.value.from <= day }) ?? published.versions.first else {
       throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
     }
-    for later in published.days(after: book.firstDay) {
+    for later in published.days(after: book.value.from) {
       Console.error("another version takes effect on \(later); --on \(later) shows it\n")
     }
-    return book
+    return book.apiJSON
   }
 
   private static func prices(_ arguments: Arguments) throws -> CommandResult {
@@ -148,7 +120,11 @@ extension Command {
     if isDryRun, !isNow, file.version.from < earliest {
       Console.error("warning: only a cluster's first price book may take effect before \(earliest)\n")
     }
-    if !isDryRun { _ = try billing(.post, "/prices", arguments, book) }
+    if !isDryRun {
+      var call = BillingService.publishPrices.call()
+      call.body = .bytes(book.utf8)
+      try call.sendToBilling(arguments)
+    }
     // A dry run also works without a cluster.
     if let published = try? publishedPrices(arguments) {
       for day in published.days(after: isNow ? published.today : "\(file.version.from)") {
@@ -166,10 +142,5 @@ extension Command {
 }
 
 extension PriceBookVersions {
-  fileprivate func days(after day: String) -> [String] { versions.map(\.firstDay).filter { $0 > day } }
-}
-
-extension JSON {
-  /// The day from which a price book version applies.
-  fileprivate var firstDay: String { self["from"]?.string ?? "" }
+  fileprivate func days(after day: String) -> [String] { versions.map(\.value.from).filter { $0 > day } }
 }

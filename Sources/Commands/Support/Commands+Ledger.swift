@@ -11,6 +11,7 @@ import Ledger
 import LocalSystem
 import Node
 import Ring
+import Web
 import World
 
 extension Command {
@@ -128,7 +129,7 @@ extension Command {
   }
 
   private static func period(_ arguments: Arguments) throws -> Range<Day> {
-    guard let from = Day(arguments.words[0].json), let until = Day(arguments.words[1].json), from < until else {
+    guard let from = Day(.string(arguments.words[0])), let until = Day(.string(arguments.words[1])), from < until else {
       throw UsageFailure(message: "FROM and UNTIL must be days such as 2026-12-01 and 2027-01-01, the earlier first")
     }
     return from..<until
@@ -144,8 +145,7 @@ extension Command {
       try await scan.each(scan.conditions(on: "user_id")) { range in
         try await scan.read(LedgerQuery.entries(in: range), false) { rows in
           for row in rows {
-            guard let entry = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Entry($0) }) else { continue }
-            statement.add(entry)
+            if let entry = try? Entry(stored: JSON(parsing: row["body"]?.string ?? "")) { statement.add(entry) }
           }
         }
       }

@@ -3,15 +3,15 @@
 import Base
 import Billing
 import CLI
+import Connect
 import Ledger
 import LocalSystem
-import World
+import Web
 
 extension Command {
   static var resumeBillingCommand: Command {
-    .remote(
-      ["billing", "resume"], "Resumes billing and email after a restore or a long stop.",
-      options: [OptionRule(name: "--dry-run", help: "Shows what would be recorded, and changes nothing.")],
+    BillingService.resume.command(
+      "billing",
       notes:
         "First compares the ledger with the payment provider's charges and refunds since the restored second, and"
         + " records those that it lacks. Stop the old cluster before you run it. It is safe to run again."
@@ -19,14 +19,9 @@ extension Command {
       resumeBilling)
   }
 
-  private static func resumeBilling(_ arguments: Arguments) throws -> CommandResult {
-    var body = ResumeRequest.blank
-    body.isDryRun = arguments.has("--dry-run")
-    var report = ResumeReport(response: try billing(.post, "/resumption", arguments, body.requestJSON))
-    while report.state == .running {
-      try RealLoop.run { try await $0.spawner.sleep(.milliseconds(250)) }
-      report = ResumeReport(response: try billing(.get, "/resumption", arguments, nil))
-    }
+  private static func resumeBilling(_ given: OperationArguments<ResumeRequest, ResumeReport>) throws -> CommandResult {
+    try given.sendToBilling()
+    let report = try BillingService.resumption.call().pollBilling(given.arguments) { $0.state != .running }
     if let error = report.error {
       let pause = report.isPaused ? "billing and email stay paused; " : ""
       throw CommandFailure("\(error); \(pause)run this command again once that is fixed")

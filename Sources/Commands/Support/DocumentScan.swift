@@ -39,9 +39,10 @@ struct DocumentScan {
     let lines = report.lines.map { line -> JSON in
       let sample = line.sample
       return .object([
-        "seller": sample.seller.id.json, "country": sample.country.json, "region": sample.region.json,
-        "tax_name": sample.taxRule.name.json, "basis_points": sample.taxRule.rate.json,
-        "currency": sample.currency.json, "invoices": .count(line.invoices), "credit_notes": .count(line.creditNotes),
+        "seller": sample.seller.id.apiJSON, "country": sample.country.apiJSON, "region": sample.region.apiJSON,
+        "tax_name": sample.taxRule.name.apiJSON, "basis_points": sample.taxRule.rate.json,
+        "currency": sample.currency.apiJSON, "invoices": .count(line.invoices),
+        "credit_notes": .count(line.creditNotes),
         "net": .integer(line.net), "tax": .integer(line.tax),
       ])
     }
@@ -86,7 +87,7 @@ struct DocumentScan {
     let amounts = [document.total - document.tax, document.tax, document.total].map {
       Currency.decimal(document.sign * $0, in: document.currency)
     }
-    return ([CSVWriter.row(texts.map(\.json))] + amounts).joined(separator: ",")
+    return ([CSVWriter.row(texts.map(\.apiJSON))] + amounts).joined(separator: ",")
   }
 
   private func each(_ scan: TokenScan, _ take: @escaping (Found) async throws -> Void) async throws {
@@ -96,7 +97,7 @@ struct DocumentScan {
       try await scan.read(LedgerQuery.documents(in: range), false) { rows in
         for row in rows {
           guard let account = UUID(row["user_id"]?.string ?? ""), let place = row["n"]?.integer,
-            let document = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Document($0) })
+            let document = try? Document(stored: JSON(parsing: row["body"]?.string ?? ""))
           else { throw CommandFailure("a document cannot be read; run `marquee billing audit`") }
           numbers[place] = document.number
           guard days.contains(document.day) else { continue }

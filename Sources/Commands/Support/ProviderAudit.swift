@@ -2,9 +2,8 @@
 
 import Billing
 import CLI
-import LocalSystem
+import Connect
 import Web
-import World
 
 struct ProviderAudit {
   /// Why Stripe's present records were not compared.
@@ -17,10 +16,9 @@ struct ProviderAudit {
       return
     }
     do {
-      status = try Command.comparison(.post, arguments)
-      while status.isRunning {
-        try RealLoop.run { try await $0.spawner.sleep(.milliseconds(500)) }
-        status = try Command.comparison(.get, arguments)
+      status = try BillingService.compare.call().sendToBilling(arguments).value
+      if status.isRunning {
+        status = try BillingService.comparisonStatus.call().pollBilling(arguments) { !$0.isRunning }
       }
       omission = status.error
       if isStripe, omission == nil, status.comparedSeconds == nil { omission = "the comparison did not finish" }

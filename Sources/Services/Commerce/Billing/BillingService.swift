@@ -166,8 +166,8 @@ public final class BillingService: Service {
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     let books = try await store.read(person.userID).books
     let all = JSON.object([
-      "account": books.standing.json, "documents": books.documents.json,
-      "payments": books.payments.map(\.forCustomer).json,
+      "account": books.standing.json, "documents": books.documents.apiJSON,
+      "payments": books.payments.map(\.forCustomer).apiJSON,
       "details": try await BuyerTable(session: store.session).versions(of: person.userID).apiJSON,
     ])
     return [JSON.Member("billing", all)]

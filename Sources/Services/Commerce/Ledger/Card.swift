@@ -5,7 +5,7 @@ import Web
 /// Only the provider knows its number.
 public struct Card: StoredObject, Sendable {
   /// The raw values are Stripe's.
-  public enum Kind: String, StoredValue, APIValue, CaseIterable, Sendable {
+  public enum Kind: String, APIValue, CaseIterable, Sendable {
     case card, link
     case sepaDebit = "sepa_debit"
   }
@@ -29,18 +29,18 @@ public struct Card: StoredObject, Sendable {
   var lastMonth: Day { Day(year: min(max(1970, year), 9999), month: min(max(1, month), 12)) }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("brand", &brand)
-    member("last_digits", &lastDigits)
-    member("year", &year)
-    member("month", &month)
-    member("needs_mandate", &needsMandate)
-    member("mandate_id", &mandateID)
-    member("kind", &kind)
-    member("country", &country)
-    member("fingerprint", &fingerprint)
-    member("added_ms", &addedMilliseconds)
-    member("disputed_ms", &disputedMilliseconds)
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("brand", &brand)
+    field("last_digits", &lastDigits)
+    field("year", &year)
+    field("month", &month)
+    field("needs_mandate", &needsMandate)
+    field("mandate_id", &mandateID)
+    field("kind", &kind)
+    field("country", &country)
+    field("fingerprint", &fingerprint)
+    field("added_ms", &addedMilliseconds)
+    field("disputed_ms", &disputedMilliseconds)
   }
 }

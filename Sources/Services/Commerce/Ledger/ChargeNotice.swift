@@ -2,6 +2,7 @@
 
 import Base
 import Viewers
+import Web
 
 /// The notice of a higher price for the next renewal.
 struct PriceNotice: StoredObject, Sendable {
@@ -11,10 +12,10 @@ struct PriceNotice: StoredObject, Sendable {
   /// When the mail server accepted it, or an event URL if there is no mail server.
   var sentDay: Day?
 
-  mutating func list(_ member: inout Members) {
-    member("price", &price)
-    member("event", &event)
-    member("sent_day", &sentDay)
+  mutating func list(_ field: inout APIFields) {
+    field("price", &price)
+    field("event", &event)
+    field("sent_day", &sentDay)
   }
 }
 
@@ -112,10 +113,10 @@ public struct UpcomingRenewal: StoredObject, Sendable {
   public var amountText: String { Currency.text(total, in: currency) }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("terms", &terms)
-    member("day", &day)
-    member("total", &total)
-    member("currency", &currency)
+  public mutating func list(_ field: inout APIFields) {
+    field("terms", &terms)
+    field("day", &day)
+    field("total", &total)
+    field("currency", &currency)
   }
 }

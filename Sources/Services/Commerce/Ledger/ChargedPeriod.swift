@@ -1,6 +1,8 @@
 // The period that a charge pays for. The payment provider keeps it with the charge, so a ledger that has gone back in
 // time can issue the same invoice again.
 
+import Web
+
 public struct ChargedPeriod: StoredObject, Sendable {
   private var price = AgreedPrice()
   private var promotion: Promotion?
@@ -20,12 +22,12 @@ public struct ChargedPeriod: StoredObject, Sendable {
     total = invoice.total
   }
 
-  public mutating func list(_ member: inout Members) {
-    member("price", &price)
-    member("promotion", &promotion)
-    member("from", &from)
-    member("anchor", &anchor)
-    member("total", &total)
+  public mutating func list(_ field: inout APIFields) {
+    field("price", &price)
+    field("promotion", &promotion)
+    field("from", &from)
+    field("anchor", &anchor)
+    field("total", &total)
   }
 
   /// The account with this period's invoice, and the charge as its pending payment. Nil if the price book no longer

@@ -2,9 +2,10 @@
 
 import Base
 import Data
+import Web
 
 /// A date; in JSON `2026-12-26`.
-public struct Day: Comparable, Hashable, Sendable, StoredValue, CustomStringConvertible {
+public struct Day: Comparable, Hashable, Sendable, CustomStringConvertible {
   /// Since 1970.
   private var number: Int64 = 0
 
@@ -58,4 +59,12 @@ public struct Day: Comparable, Hashable, Sendable, StoredValue, CustomStringConv
   public static func < (a: Day, b: Day) -> Bool { a.number < b.number }
   public static func + (day: Day, days: Int64) -> Day { Day(number: day.number + days) }
   static func - (a: Day, b: Day) -> Int64 { a.number - b.number }
+}
+
+extension Day: APIValue {
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .string }
+  public static var apiFormat: String? { "date" }
+  public var apiJSON: JSON { json }
+  public static func apiValue(_ json: JSON) -> Day? { Day(json) }
+  public init(request: RequestValue) throws(Problem) { self = try request.day() }
 }

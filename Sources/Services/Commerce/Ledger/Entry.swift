@@ -3,6 +3,8 @@
 //
 // Revenue is earned day by day, yet nobody writes a row a day: an entry has days, and each of them has its share.
 
+import Web
+
 /// The ledger's accounts; the raw values are their names in rows and statements.
 public enum LedgerAccount: String, CaseIterable, Sendable {
   /// What customers owe; money at the payment provider.
@@ -24,12 +26,12 @@ public struct Entry: StoredObject, Sendable {
   var postings: [String: Int64] = [:]
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("currency", &currency)
-    member("from", &from)
-    member("until", &until)
-    member("about", &about)
-    member("postings", &postings)
+  public mutating func list(_ field: inout APIFields) {
+    field("currency", &currency)
+    field("from", &from)
+    field("until", &until)
+    field("about", &about)
+    field("postings", &postings)
   }
 
   /// What falls on the days before one. An entry of several days has two postings, so these sum to zero as well.

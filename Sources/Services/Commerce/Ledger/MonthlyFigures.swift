@@ -3,7 +3,7 @@
 
 import Base
 
-public struct MonthlyFigures: Equatable, StoredValue {
+public struct MonthlyFigures: Equatable {
   /// The raw values are stored.
   public enum Measure: Int, Sendable {
     case revenue
@@ -64,7 +64,7 @@ public struct MonthlyFigures: Equatable, StoredValue {
     return .array(
       sorted.map { series, months in
         let pairs: [JSON] = months.sorted { $0.key < $1.key }.flatMap { [JSON.integer($0.key), .integer($0.value)] }
-        return .array([series.measure.rawValue.json, .string(series.currency)] + pairs)
+        return .array([.integer(Int64(series.measure.rawValue)), .string(series.currency)] + pairs)
       })
   }
 

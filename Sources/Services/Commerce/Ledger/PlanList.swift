@@ -82,20 +82,20 @@ struct PlanList {
   }
 }
 
-extension PlanTerms.Interval: StoredValue {
+extension PlanTerms.Interval {
   /// A free plan has periods too, so that it follows changes to its limits.
   var months: Int64 { self == .year ? 12 : 1 }
 }
 
 extension PlanTerms: StoredObject {
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("name", &name)
-    member("interval", &interval)
-    member("tier", &limits.tier)
-    member("max_streams", &limits.maxStreams)
-    member("max_downloads", &limits.maxDownloads)
-    member("max_lines", &limits.maxLines)
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("name", &name)
+    field("interval", &interval)
+    field("tier", &limits.tier)
+    field("max_streams", &limits.maxStreams)
+    field("max_downloads", &limits.maxDownloads)
+    field("max_lines", &limits.maxLines)
   }
 }
 

@@ -12,11 +12,11 @@ public struct Seller: StoredObject, Sendable {
   public var id = "", name = "", address = "", taxID = ""
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("name", &name)
-    member("address", &address)
-    member("tax_id", &taxID)
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("name", &name)
+    field("address", &address)
+    field("tax_id", &taxID)
   }
 }
 
@@ -27,10 +27,10 @@ public struct Tax: StoredObject, Sendable {
   public var isIncluded = true
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("name", &name)
-    member("basis_points", &rate)
-    member("is_included", &isIncluded)
+  public mutating func list(_ field: inout APIFields) {
+    field("name", &name)
+    field("basis_points", &rate)
+    field("is_included", &isIncluded)
   }
 
   /// What is paid for a price, and how much of that is tax.
@@ -267,7 +267,7 @@ extension RequestValue {
     return try text()
   }
 
-  fileprivate func taxRate() throws(Problem) -> TaxRate {
+  func taxRate() throws(Problem) -> TaxRate {
     // A fraction below 1% is far more likely a percentage in the wrong unit, such as 7.25.
     guard let rate = TaxRate(json), rate.millionths <= TaxRate.whole / 2,
       rate.isWholeBasisPoints || rate.millionths > TaxRate.whole / 100

@@ -11,9 +11,9 @@ public struct Document: StoredObject, Sendable {
 
     public init() {}
     init(_ text: String, _ amount: Int64) { (self.text, self.amount) = (text, amount) }
-    public mutating func list(_ member: inout Members) {
-      member("text", &text)
-      member("amount", &amount)
+    public mutating func list(_ field: inout APIFields) {
+      field("text", &text)
+      field("amount", &amount)
     }
   }
 
@@ -21,10 +21,10 @@ public struct Document: StoredObject, Sendable {
   struct Share: StoredObject, Sendable {
     var of: Int64 = 0, days: Int64 = 0, inDays: Int64 = 0
 
-    mutating func list(_ member: inout Members) {
-      member("of", &of)
-      member("days", &days)
-      member("in_days", &inDays)
+    mutating func list(_ field: inout APIFields) {
+      field("of", &of)
+      field("days", &days)
+      field("in_days", &inDays)
     }
   }
 
@@ -60,32 +60,32 @@ public struct Document: StoredObject, Sendable {
   }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("serial", &serial)
-    member("series_suffix", &seriesSuffix)
-    member("corrects", &corrects)
-    member("day", &day)
-    member("seller", &seller)
-    member("country", &country)
-    member("region", &region)
-    member("card_country", &cardCountry)
-    member("ip_country", &ipCountry)
-    member("currency", &currency)
-    member("lines", &lines)
-    member("tax_rule", &taxRule)
-    member("tax", &tax)
-    member("total", &total)
-    member("from", &from)
-    member("until", &until)
-    member("share", &share)
-    member("why", &why)
+  public mutating func list(_ field: inout APIFields) {
+    field("serial", &serial)
+    field("series_suffix", &seriesSuffix)
+    field("corrects", &corrects)
+    field("day", &day)
+    field("seller", &seller)
+    field("country", &country)
+    field("region", &region)
+    field("card_country", &cardCountry)
+    field("ip_country", &ipCountry)
+    field("currency", &currency)
+    field("lines", &lines)
+    field("tax_rule", &taxRule)
+    field("tax", &tax)
+    field("total", &total)
+    field("from", &from)
+    field("until", &until)
+    field("share", &share)
+    field("why", &why)
   }
 }
 
 /// One try to have a card pay. It is written down before the provider hears of it.
 public struct Payment: StoredObject, Sendable {
-  public enum State: String, StoredValue, APIValue, CaseIterable, Sendable { case pending, succeeded, failed }
-  public enum Dispute: String, StoredValue, APIValue, CaseIterable, Sendable { case open, won, lost }
+  public enum State: String, APIValue, CaseIterable, Sendable { case pending, succeeded, failed }
+  public enum Dispute: String, APIValue, CaseIterable, Sendable { case open, won, lost }
 
   public struct Refund: StoredObject, Sendable {
     public var state = State.pending
@@ -102,11 +102,11 @@ public struct Payment: StoredObject, Sendable {
     }
 
     public init() {}
-    public mutating func list(_ member: inout Members) {
-      member("state", &state)
-      member("amount", &amount)
-      member("provider_id", &providerID)
-      member("is_external", &isExternal)
+    public mutating func list(_ field: inout APIFields) {
+      field("state", &state)
+      field("amount", &amount)
+      field("provider_id", &providerID)
+      field("is_external", &isExternal)
     }
   }
 
@@ -149,38 +149,38 @@ public struct Payment: StoredObject, Sendable {
   var goodwill: Int64?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("state", &state)
-    member("currency", &currency)
-    member("amount", &amount)
-    member("from_credit", &fromCredit)
-    member("invoice", &invoice)
-    member("card_id", &cardID)
-    member("mandate_id", &mandateID)
-    member("mandate_limit", &mandateLimit)
-    member("return_url", &returnURL)
-    member("began_ms", &beganMilliseconds)
-    member("provider_id", &providerID)
-    member("action_url", &actionURL)
-    member("failure", &failure)
-    member("refunds", &refunds)
-    member("dispute", &dispute)
-    member("disputed_amount", &disputedAmount)
-    member("reclaimed", &reclaimed)
-    member("dispute_fees", &disputeFees)
-    member("disputed_ms", &disputedMilliseconds)
-    member("is_fraud", &isFraud)
-    member("method", &method)
-    member("period", &period)
-    member("is_processing", &isProcessing)
-    member("must_refund", &mustRefund)
-    member("goodwill", &goodwill)
+  public mutating func list(_ field: inout APIFields) {
+    field("state", &state)
+    field("currency", &currency)
+    field("amount", &amount)
+    field("from_credit", &fromCredit)
+    field("invoice", &invoice)
+    field("card_id", &cardID)
+    field("mandate_id", &mandateID)
+    field("mandate_limit", &mandateLimit)
+    field("return_url", &returnURL)
+    field("began_ms", &beganMilliseconds)
+    field("provider_id", &providerID)
+    field("action_url", &actionURL)
+    field("failure", &failure)
+    field("refunds", &refunds)
+    field("dispute", &dispute)
+    field("disputed_amount", &disputedAmount)
+    field("reclaimed", &reclaimed)
+    field("dispute_fees", &disputeFees)
+    field("disputed_ms", &disputedMilliseconds)
+    field("is_fraud", &isFraud)
+    field("method", &method)
+    field("period", &period)
+    field("is_processing", &isProcessing)
+    field("must_refund", &mustRefund)
+    field("goodwill", &goodwill)
   }
 }
 
 /// What support does for an account, or wants to.
 public struct Adjustment: StoredObject, Sendable {
-  public enum Kind: String, StoredValue, APIValue, CaseIterable, Sendable {
+  public enum Kind: String, APIValue, CaseIterable, Sendable {
     case refund, credit
     case moreDays = "extension"
     case cancel, resume, grant
@@ -190,7 +190,7 @@ public struct Adjustment: StoredObject, Sendable {
     /// Whether it gives money or days away, and so counts towards the approval limit.
     public var hasAmount: Bool { [.refund, .credit, .moreDays, .grant].contains(self) }
   }
-  public enum State: String, StoredValue, Sendable { case waiting, done, rejected }
+  public enum State: String, APIValue, CaseIterable, Sendable { case waiting, done, rejected }
 
   /// The request's, so that it is made once.
   public var id = ""
@@ -210,19 +210,19 @@ public struct Adjustment: StoredObject, Sendable {
   public var reviewer: String?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("kind", &kind)
-    member("state", &state)
-    member("amount", &amount)
-    member("payment", &payment)
-    member("currency", &currency)
-    member("day", &day)
-    member("plan_id", &planID)
-    member("value", &value)
-    member("reason", &reason)
-    member("author", &author)
-    member("reviewer", &reviewer)
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("kind", &kind)
+    field("state", &state)
+    field("amount", &amount)
+    field("payment", &payment)
+    field("currency", &currency)
+    field("day", &day)
+    field("plan_id", &planID)
+    field("value", &value)
+    field("reason", &reason)
+    field("author", &author)
+    field("reviewer", &reviewer)
   }
 }
 
@@ -255,24 +255,24 @@ public struct Event: StoredObject, Sendable {
   public var renewal: UpcomingRenewal?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("type", &type)
-    member("at_ms", &atMilliseconds)
-    member("day", &day)
-    member("text", &text)
-    member("plan", &plan)
-    member("plan_id", &planID)
-    member("plan_name", &planName)
-    member("interval", &interval)
-    member("amount", &amount)
-    member("currency", &currency)
-    member("next_day", &nextDay)
-    member("last_day", &lastDay)
-    member("imported_net_price", &importedNetPrice)
-    member("document", &document)
-    member("payment", &payment)
-    member("is_reconciled", &isReconciled)
-    member("renewal", &renewal)
+  public mutating func list(_ field: inout APIFields) {
+    field("type", &type)
+    field("at_ms", &atMilliseconds)
+    field("day", &day)
+    field("text", &text)
+    field("plan", &plan)
+    field("plan_id", &planID)
+    field("plan_name", &planName)
+    field("interval", &interval)
+    field("amount", &amount)
+    field("currency", &currency)
+    field("next_day", &nextDay)
+    field("last_day", &lastDay)
+    field("imported_net_price", &importedNetPrice)
+    field("document", &document)
+    field("payment", &payment)
+    field("is_reconciled", &isReconciled)
+    field("renewal", &renewal)
   }
 }
 
@@ -288,12 +288,12 @@ public struct Promotion: StoredObject, Sendable {
   public var isEnded: Bool?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("code", &code)
-    member("percent", &percent)
-    member("months", &months)
-    member("max_uses", &maxUses)
-    member("is_ended", &isEnded)
-    member("until", &until)
+  public mutating func list(_ field: inout APIFields) {
+    field("code", &code)
+    field("percent", &percent)
+    field("months", &months)
+    field("max_uses", &maxUses)
+    field("is_ended", &isEnded)
+    field("until", &until)
   }
 }

@@ -2,6 +2,7 @@
 // has gone back in time still honours a cancellation, a pause or a change of plan.
 
 import Base
+import Web
 
 public struct RenewalInstruction: StoredObject, Sendable {
   /// Since 1970.
@@ -17,12 +18,12 @@ public struct RenewalInstruction: StoredObject, Sendable {
   public var renews: Bool { planID != nil }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("at_ms", &milliseconds)
-    member("plan_id", &planID)
-    member("day", &day)
-    member("price", &price)
-    member("is_unpaid", &isUnpaid)
+  public mutating func list(_ field: inout APIFields) {
+    field("at_ms", &milliseconds)
+    field("plan_id", &planID)
+    field("day", &day)
+    field("price", &price)
+    field("is_unpaid", &isUnpaid)
   }
 
   static func record(in books: inout Books) {

@@ -2,6 +2,7 @@
 
 import Base
 import Viewers
+import Web
 
 /// A plan's price that a customer has accepted, or has been told of.
 struct AgreedPrice: StoredObject, Sendable {
@@ -22,12 +23,12 @@ struct AgreedPrice: StoredObject, Sendable {
     if listing.source == .imported { isFixed = true }
   }
 
-  mutating func list(_ member: inout Members) {
-    member("plan_id", &planID)
-    member("amount", &amount)
-    member("currency", &currency)
-    member("is_tax_included", &isTaxIncluded)
-    member("is_fixed", &isFixed)
+  mutating func list(_ field: inout APIFields) {
+    field("plan_id", &planID)
+    field("amount", &amount)
+    field("currency", &currency)
+    field("is_tax_included", &isTaxIncluded)
+    field("is_fixed", &isFixed)
   }
 
   /// The plan at this price, with that day's limits, seller and tax rate.

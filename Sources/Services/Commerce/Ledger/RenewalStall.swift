@@ -2,6 +2,7 @@
 // the plan at first. Staff are told, and if the errors go on, the subscription is paused like any other unpaid one.
 
 import Base
+import Web
 
 public struct RenewalStall: StoredObject, Sendable {
   private static let graceDays: Int64 = 21
@@ -20,11 +21,11 @@ public struct RenewalStall: StoredObject, Sendable {
   public var pauseDay: Day { firstDay + Self.graceDays }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("due_day", &dueDay)
-    member("first_day", &firstDay)
-    member("last_day", &lastDay)
-    member("failed_days", &failedDays)
+  public mutating func list(_ field: inout APIFields) {
+    field("due_day", &dueDay)
+    field("first_day", &firstDay)
+    field("last_day", &lastDay)
+    field("failed_days", &failedDays)
   }
 
   /// For a call to the provider that has failed. It counts only if a renewal is waiting.

@@ -1,9 +1,10 @@
 // Where an account stands now: one row, so that it cannot have two subscriptions.
 
 import Viewers
+import Web
 
 public struct Subscription: StoredObject, Sendable {
-  public enum State: String, StoredValue, CaseIterable, Sendable {
+  public enum State: String, APIValue, CaseIterable, Sendable {
     case trial, active, paused, cancelled
     /// Its invoice is not paid, and it goes on for some days of grace.
     case pastDue = "past_due"
@@ -89,34 +90,34 @@ public struct Subscription: StoredObject, Sendable {
   public var isLive: Bool { [.trial, .active, .pastDue].contains(state) }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("state", &state)
-    member("plan", &tier)
-    member("next_plan", &nextTier)
-    member("terms", &ownTerms)
-    member("next_terms", &nextOwnTerms)
-    member("is_imported", &isImported)
-    member("imported_currency", &importedCurrency)
-    member("is_trial_unused", &isTrialUnused)
-    member("is_imported_trial", &isImportedTrial)
-    member("is_ended_by_import", &isEndedByImport)
-    member("postponed_day", &postponedDay)
-    member("is_granted", &isGranted)
-    member("price", &price)
-    member("next_price", &nextPrice)
-    member("price_notice", &priceNotice)
-    member("reminded_day", &remindedDay)
-    member("anchor", &anchor)
-    member("from", &from)
-    member("until", &until)
-    member("next_day", &nextDay)
-    member("rate", &rate)
-    member("promotion", &promotion)
-    member("is_ending", &isEnding)
-    member("pause_months", &pauseMonths)
-    member("first_document", &firstDocument)
-    member("is_unpaid", &isUnpaid)
-    member("failures", &failures)
+  public mutating func list(_ field: inout APIFields) {
+    field("state", &state)
+    field("plan", &tier)
+    field("next_plan", &nextTier)
+    field("terms", &ownTerms)
+    field("next_terms", &nextOwnTerms)
+    field("is_imported", &isImported)
+    field("imported_currency", &importedCurrency)
+    field("is_trial_unused", &isTrialUnused)
+    field("is_imported_trial", &isImportedTrial)
+    field("is_ended_by_import", &isEndedByImport)
+    field("postponed_day", &postponedDay)
+    field("is_granted", &isGranted)
+    field("price", &price)
+    field("next_price", &nextPrice)
+    field("price_notice", &priceNotice)
+    field("reminded_day", &remindedDay)
+    field("anchor", &anchor)
+    field("from", &from)
+    field("until", &until)
+    field("next_day", &nextDay)
+    field("rate", &rate)
+    field("promotion", &promotion)
+    field("is_ending", &isEnding)
+    field("pause_months", &pauseMonths)
+    field("first_document", &firstDocument)
+    field("is_unpaid", &isUnpaid)
+    field("failures", &failures)
   }
 }
 
@@ -127,9 +128,9 @@ public struct Order: StoredObject, Sendable {
   public var invoice: Document?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("subscription", &subscription)
-    member("invoice", &invoice)
+  public mutating func list(_ field: inout APIFields) {
+    field("subscription", &subscription)
+    field("invoice", &invoice)
   }
 }
 
@@ -205,32 +206,32 @@ public struct Standing: StoredObject, Sendable {
   }
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("country", &country)
-    member("subscription", &subscription)
-    member("region", &region)
-    member("ip_country", &ipCountry)
-    member("instruction", &instruction)
-    member("withdrawal", &withdrawal)
-    member("stall", &stall)
-    member("is_trial_denied", &isTrialDenied)
-    member("other_subscriptions", &otherSubscriptions)
-    member("order", &order)
-    member("credit", &credit)
-    member("redeemed", &redeemed)
-    member("claim", &claim)
-    member("customer_id", &customerID)
-    member("setup_id", &setupID)
-    member("card", &card)
-    member("is_card_at_provider", &isCardAtProvider)
-    member("is_card_warned", &isCardWarned)
-    member("must_end", &mustEnd)
-    member("is_erased", &isErased)
-    member("cancelled_ms", &cancelledMilliseconds)
-    member("days_ahead", &daysAhead)
-    member("wish_day", &wishDay)
-    member("wishes", &wishes)
-    member("entries", &entries)
-    member("events", &events)
+  public mutating func list(_ field: inout APIFields) {
+    field("country", &country)
+    field("subscription", &subscription)
+    field("region", &region)
+    field("ip_country", &ipCountry)
+    field("instruction", &instruction)
+    field("withdrawal", &withdrawal)
+    field("stall", &stall)
+    field("is_trial_denied", &isTrialDenied)
+    field("other_subscriptions", &otherSubscriptions)
+    field("order", &order)
+    field("credit", &credit)
+    field("redeemed", &redeemed)
+    field("claim", &claim)
+    field("customer_id", &customerID)
+    field("setup_id", &setupID)
+    field("card", &card)
+    field("is_card_at_provider", &isCardAtProvider)
+    field("is_card_warned", &isCardWarned)
+    field("must_end", &mustEnd)
+    field("is_erased", &isErased)
+    field("cancelled_ms", &cancelledMilliseconds)
+    field("days_ahead", &daysAhead)
+    field("wish_day", &wishDay)
+    field("wishes", &wishes)
+    field("entries", &entries)
+    field("events", &events)
   }
 }

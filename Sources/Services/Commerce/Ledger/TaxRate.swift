@@ -1,8 +1,9 @@
 // A tax rate, exact to four decimals of a percent. JSON has it in basis points: 1900 for 19%, 887.5 for 8.875%.
 
 import Base
+import Web
 
-public struct TaxRate: StoredValue, Equatable, Sendable, CustomStringConvertible {
+public struct TaxRate: Equatable, Sendable, CustomStringConvertible {
   /// 100%, in millionths.
   static let whole: Int64 = 1_000_000
 
@@ -29,4 +30,11 @@ public struct TaxRate: StoredValue, Equatable, Sendable, CustomStringConvertible
     while decimals.last == "0" { decimals.removeLast() }
     return "\(millionths / 10_000)\(decimals.isEmpty ? "" : ".")\(decimals)%"
   }
+}
+
+extension TaxRate: APIValue {
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .number }
+  public var apiJSON: JSON { json }
+  public static func apiValue(_ json: JSON) -> TaxRate? { TaxRate(json) }
+  public init(request: RequestValue) throws(Problem) { self = try request.taxRate() }
 }

@@ -15,12 +15,12 @@ public struct Withdrawal: StoredObject, Sendable {
   private var usedDay: Day?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("last_day", &lastDay)
-    member("first_document", &firstDocument)
-    member("earlier_day", &earlierDay)
-    member("earlier_document", &earlierDocument)
-    member("used_day", &usedDay)
+  public mutating func list(_ field: inout APIFields) {
+    field("last_day", &lastDay)
+    field("first_document", &firstDocument)
+    field("earlier_day", &earlierDay)
+    field("earlier_document", &earlierDocument)
+    field("used_day", &usedDay)
   }
 
   /// The days that a new subscription would have; 0 if none.

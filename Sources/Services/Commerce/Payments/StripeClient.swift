@@ -3,6 +3,7 @@
 import Base
 import HTTP
 import Ledger
+import Web
 import World
 
 /// Loop-bound.
@@ -81,7 +82,7 @@ extension JSON {
   func seconds(_ name: String) throws(ProviderFailure) -> Int64 { try amount(name, in: 0...(1 << 36)) }
 
   func metadata<Value: StoredObject>(_ key: String) -> Value? {
-    self["metadata"]?[key]?.string.flatMap { try? JSON(parsing: $0) }.flatMap { Value($0) }
+    self["metadata"]?[key]?.string.flatMap { try? JSON(parsing: $0) }.flatMap { Value(stored: $0) }
   }
 
   func text(_ name: String) throws(ProviderFailure) -> String {

@@ -7,7 +7,6 @@ import Web
 
 extension TestProvider: Service {
   private static let absent = (404, "There is no such page.")
-  private static let away = (503, "Too few nodes are up.")
 
   /// On the node that the customer is to come back to.
   func page(of record: TestRecord) -> String {
@@ -20,19 +19,19 @@ extension TestProvider: Service {
       Route(
         .get, "/test-payments/{id}", access: .open, operation: "testPaymentPage",
         summary: "Returns the test provider's page for choosing a card or authenticating a payment.",
-        answers: [(200, "The page."), Self.absent, Self.away], result: .binary
+        answers: [(200, "The page."), Self.absent], result: .binary
       ) { request in self.response(try await self.visited(request)) },
       Route(
         .post, "/test-payments/{id}/{choice}", access: .open, operation: "testPaymentChoice",
         summary: "Submits a choice on the test provider's page.", body: .binary,
-        answers: [(303, "Redirects to the return URL."), Self.absent, Self.away], handler: choose),
+        answers: [(303, "Redirects to the return URL."), Self.absent], handler: choose),
       Route(
         .put, "/test-payments/{id}/dispute", access: .support, listener: .admin, operation: "testDispute",
         summary: "Opens or resolves a dispute of a test payment. id is the payment's provider_id.",
         body: .request(DisputeRequest.self),
         answers: [
           (204, "The dispute's webhook was processed."), (400, "No such state."),
-          (404, "No successful payment has this ID."), Self.away,
+          (404, "No successful payment has this ID."),
         ],
         handler: dispute),
     ]

@@ -44,19 +44,19 @@ struct TestRecord: StoredObject {
     id.split(separator: "_").dropFirst().first.flatMap { UUID($0) } ?? UUID(high: 0, low: 0)
   }
 
-  mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("state", &state)
-    member("reference", &reference)
-    member("key", &key)
-    member("currency", &currency)
-    member("amount", &amount)
-    member("fee", &fee)
-    member("made_ms", &madeMilliseconds)
-    member("card", &card)
-    member("failure", &failure)
-    member("return_url", &returnURL)
-    member("payment", &payment)
+  mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("state", &state)
+    field("reference", &reference)
+    field("key", &key)
+    field("currency", &currency)
+    field("amount", &amount)
+    field("fee", &fee)
+    field("made_ms", &madeMilliseconds)
+    field("card", &card)
+    field("failure", &failure)
+    field("return_url", &returnURL)
+    field("payment", &payment)
   }
 }
 
@@ -200,7 +200,7 @@ public final class TestProvider: PaymentProvider {
     var transactions: [ProviderTransaction] = []
     do {
       try await available.scan("SELECT body FROM \(Self.table)", pageRows: 1000, spawner: world.spawner) { rows in
-        let records = try rows.compactMap { TestRecord(try JSON(parsing: $0.required("body") as String)) }
+        let records = try rows.compactMap { TestRecord(stored: try JSON(parsing: $0.required("body") as String)) }
         transactions += records.filter { $0.madeMilliseconds >= sinceSeconds * 1000 }.compactMap(transaction)
         return true
       }
@@ -264,7 +264,8 @@ public final class TestProvider: PaymentProvider {
     do {
       let rows = try await available.execute(
         "SELECT body FROM \(Self.table) WHERE user_id = ? AND id = ?", [.uuid(record.account), .text(record.id)])
-      return try rows.first.flatMap { TestRecord(try JSON(parsing: $0.required("body") as String)) }?.amount ?? 0
+      return try rows.first.flatMap { TestRecord(stored: try JSON(parsing: $0.required("body") as String)) }?.amount
+        ?? 0
     } catch { throw ProviderFailure("\(error)") }
   }
 
@@ -294,7 +295,7 @@ public final class TestProvider: PaymentProvider {
       let rows = try await session.read(
         "SELECT body FROM \(Self.table) WHERE user_id = ? AND id >= ? AND id < ?",
         [.uuid(TestRecord.account(of: prefix)), .text(prefix), .text(prefix + "~")])
-      return try rows.compactMap { TestRecord(try JSON(parsing: $0.required("body") as String)) }
+      return try rows.compactMap { TestRecord(stored: try JSON(parsing: $0.required("body") as String)) }
     } catch { throw ProviderFailure("\(error)") }
   }
 

@@ -74,11 +74,11 @@ private func day(_ text: String) throws -> Day { try #require(Day(.string(text))
   @Test func aRowIsReadAsItWasWrittenOrNotAtAll() throws {
     var payment = Payment()
     (payment.amount, payment.dispute, payment.refunds) = (799, .open, [Payment.Refund()])
-    #expect(Payment(payment.json) == payment)
+    #expect(Payment(stored: payment.json) == payment)
     for text in [
       #"{"amount":"799"}"#, #"{"state":"x"}"#, #"{"refunds":[1]}"#, #"{"amount":9223372036854775807}"#, "[]",
     ] {
-      #expect(try Payment(JSON(parsing: text)) == nil)
+      #expect(try Payment(stored: JSON(parsing: text)) == nil)
     }
   }
 }

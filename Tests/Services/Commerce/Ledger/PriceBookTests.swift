@@ -31,7 +31,8 @@ import Web
     #expect(market.tax.on(100_000, market.currency).tax == tax && "\(market.tax.rate)" == shown)
     #expect(PriceBook.normalized(json).text.contains(#""basis_points":\#(stored),"#))
     #expect(
-      try market.tax.json["basis_points"]?.text == stored && Tax(JSON(parsing: market.tax.json.text)) == market.tax)
+      try market.tax.json["basis_points"]?.text == stored
+        && Tax(stored: JSON(parsing: market.tax.json.text)) == market.tax)
   }
 
   @Test(arguments: ["8.875", "7.25", "0.19", "887.555", "-1", "5000.5", "1e300", #""19%""#, "null"])

@@ -17,7 +17,7 @@ import World
        "lines":[{"text":"Basic","amount":799}],"total":799}
       """
     var books = Books(prices: PriceBook([]), nowMilliseconds: 0)
-    books.documents = [try #require(Document(JSON(parsing: json)))]
+    books.documents = [try #require(Document(stored: JSON(parsing: json)))]
     books.documents[0].serial = 42
     return try #require(Receipt(of: 1, in: books, account: UUID(high: 1, low: 2), email: "ada@example.org"))
   }

@@ -2,6 +2,7 @@ import Base
 import Branding
 import Ledger
 import Testing
+import Web
 
 @testable import Receipts
 
@@ -23,7 +24,7 @@ import Testing
        "tax_rule":{"name":"Sales tax","basis_points":725,"is_included":false},"tax":58,"total":857}
       """
     var books = Books(prices: PriceBook([]), nowMilliseconds: 0)
-    books.documents = [try #require(Document(JSON(parsing: json)))]
+    books.documents = [try #require(Document(stored: JSON(parsing: json)))]
     let made = { Receipt(of: 1, in: books, account: UUID(high: 1, low: 2), email: "ليلى@example.org") }
     #expect(made() == nil)
     books.documents[0].serial = 42

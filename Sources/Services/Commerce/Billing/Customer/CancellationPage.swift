@@ -13,7 +13,7 @@ struct CancellationPage {
   let brand: Brand
 
   var routes: [Route] {
-    let answers = [(200, "The page."), (404, "The link is invalid or has expired."), BillingAnswer.noQuorum]
+    let answers = [(200, "The page."), (404, "The link is invalid or has expired.")]
     return [
       Route(
         .get, "/cancel/{code}", access: .open, operation: "cancellationPage",

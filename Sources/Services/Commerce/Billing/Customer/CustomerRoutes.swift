@@ -28,10 +28,7 @@ struct CustomerRoutes {
         .get, Self.root, access: .account, operation: "billing",
         summary: "Returns the account's subscription and what each plan would cost.",
         query: [RouteField("code", .string, isRequired: false, "A promotion code.")],
-        answers: [
-          (200, "The billing overview."), (400, "The request is malformed."), (404, "No such code."),
-          (409, "The code was already redeemed."), BillingAnswer.noQuorum,
-        ],
+        answers: [(200, "The billing overview."), (404, "No such code."), (409, "The code was already redeemed.")],
         result: .response(Overview.self)
       ) { request in
         let promotion = try await self.promotion(request.query.optional("code")?.text(maxBytes: 64))
@@ -84,7 +81,7 @@ struct CustomerRoutes {
         summary: "Creates a page at the payment provider where the customer enters a card.",
         body: .request(ReturnPath.self),
         answers: [
-          (201, "The URL to open."), (400, "The request is malformed."),
+          (201, "The URL to open."),
           (403, "The account is deleted, or its email address must be confirmed."),
           (422, "No plans are sold in the account's country."), (429, "The daily limit of billing changes is reached."),
           BillingAnswer.unavailable,
@@ -93,15 +90,13 @@ struct CustomerRoutes {
       Route(
         .get, Self.root + "/details", access: .account, operation: "billingDetails",
         summary: "Returns the name, address, tax ID and region for the account's invoices.",
-        answers: [(200, "The details."), BillingAnswer.noQuorum], result: .response(BillingDetails.self)
+        answers: [(200, "The details.")], result: .response(BillingDetails.self)
       ) { try await details(of: own($0)) },
       Route(
         .put, Self.root + "/details", access: .account, operation: "setBillingDetails",
         summary: "Replaces the details for the account's future invoices.", body: .request(BillingDetails.self),
-        answers: [
-          (200, "The details."), BillingAnswer.malformed,
-          (429, "The daily limit of billing changes is reached."), BillingAnswer.noQuorum,
-        ], result: .response(BillingDetails.self), handler: setDetails),
+        answers: [(200, "The details."), (429, "The daily limit of billing changes is reached.")],
+        result: .response(BillingDetails.self), handler: setDetails),
     ]
   }
 
@@ -115,7 +110,7 @@ struct CustomerRoutes {
       answers: [
         (200, "The updated billing overview."),
         (202, "A payment is pending: open its action_url if it has one, and refresh."),
-        (400, "The request is malformed."), (402, "The account has no card, or the payment failed."),
+        (402, "The account has no card, or the payment failed."),
         (403, "The account is deleted."),
         (404, "No such code."), (409, "The request conflicts with the account's billing state."),
         (422, "No plans are sold in the account's country."),

@@ -26,12 +26,12 @@ struct ReceiptRoutes {
       Route(
         .get, "/api/v1/billing/documents", access: .account, operation: "billingDocuments",
         summary: "Lists the account's invoices and credit notes, newest first.", query: [Cursors.field],
-        answers: [(200, "A page of documents."), (400, "The cursor is invalid."), BillingAnswer.noQuorum],
+        answers: [(200, "A page of documents."), (400, "The cursor is invalid.")],
         result: .response(APIPage<ListedDocument>.self), handler: documents),
       Route(
         .get, "/receipts/{code}/{format}", access: .open, operation: "receipt",
         summary: "Returns an invoice or credit note. The format is html or pdf.",
-        answers: [(200, "The document."), (404, "The URL is invalid or has expired."), BillingAnswer.noQuorum],
+        answers: [(200, "The document."), (404, "The URL is invalid or has expired.")],
         result: .binary,
         handler: receipt),
     ]

@@ -8,6 +8,7 @@ import Crypto
 import Ledger
 import Payments
 import Sessions
+import Web
 import World
 
 /// Loop-bound.
@@ -15,7 +16,7 @@ final class SeriesGuard {
   private struct ClosedSeries: StoredObject {
     var lastAtProvider: Int64 = 0
 
-    mutating func list(_ member: inout Members) { member("last_at_provider", &lastAtProvider) }
+    mutating func list(_ field: inout APIFields) { field("last_at_provider", &lastAtProvider) }
   }
 
   /// How late a node may learn that another has closed a series. Its documents wait for their numbers meanwhile.

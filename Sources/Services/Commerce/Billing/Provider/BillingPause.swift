@@ -8,10 +8,22 @@ import Sessions
 import Web
 import World
 
+extension BillingService {
+  public static let resume = Operation<ResumeRequest, ResumeReport>(
+    .post, "/billing/resumption", access: .operations, listener: .admin, name: "resumeBilling",
+    summary: "Resumes billing and email after a restore or a long stop.", command: ["billing", "resume"],
+    answers: [
+      (202, "The comparison with the payment provider has started. Poll this node for its result."),
+      (409, "This node is already comparing."),
+    ])
+  public static let resumption = Operation<NoContent, ResumeReport>(
+    .get, "/billing/resumption", access: .operations, listener: .admin, name: "billingResumption",
+    summary: "Returns the progress or the result of this node's last comparison with the payment provider.",
+    answers: [(200, "The report."), (404, "This node has made no comparison since it started.")])
+}
+
 /// Loop-bound.
 final class BillingPause {
-  private static let resumptionPath = "/billing/resumption"
-
   private let store: BillingStore
   private let provider: any PaymentProvider
   private let world: World
@@ -37,7 +49,7 @@ final class BillingPause {
   private func keepCancellations(_ restore: Restore) async throws {
     var count = 0
     try await restore.laterWrites?.eachValue(of: BillingStore.standings) { account, body in
-      guard let later = (try? JSON(parsing: body)).flatMap({ Standing($0) }) else { return }
+      guard let later = (try? JSON(parsing: body)).flatMap({ Standing(stored: $0) }) else { return }
       var record = try await store.read(account)
       let before = record.books.standing.subscription
       try await store.change(&record) {
@@ -72,31 +84,18 @@ final class BillingPause {
 
   var routes: [Route] {
     [
-      Route(
-        .post, Self.resumptionPath, access: .operations, listener: .admin, operation: "resumeBilling",
-        summary: "Starts comparing a restored ledger with the payment provider, after which billing and email resume.",
-        body: .request(ResumeRequest.self),
-        answers: [
-          (202, "The comparison has started. Poll this node for its result."), (400, "The request is malformed."),
-          (409, "This node is already comparing."), BillingAnswer.noQuorum,
-        ], result: .response(ResumeReport.self), handler: startReconciliation),
-      Route(
-        .get, Self.resumptionPath, access: .operations, listener: .admin, operation: "billingResumption",
-        summary: "Returns the progress or the result of this node's last comparison with the payment provider.",
-        answers: [(200, "The report."), (404, "This node has made no comparison since it started.")],
-        result: .response(ResumeReport.self)
-      ) { _ in
+      BillingService.resume.route { _, body in try await self.startReconciliation(isDryRun: body.isDryRun) },
+      BillingService.resumption.route { _, _ in
         guard let report = self.reconciliation?.report else {
           throw Problem(
             404, "no-comparison", "This node has made no comparison since it started", "Run `marquee billing resume`.")
         }
-        return WebResponse(report)
+        return report
       },
     ]
   }
 
-  private func startReconciliation(_ request: WebRequest) async throws -> WebResponse {
-    let isDryRun = try ResumeRequest(request: request.json).isDryRun
+  private func startReconciliation(isDryRun: Bool) async throws -> ResumeReport {
     let restore = try await store.restores.state()
     guard reconciliation?.report.state != .running else {
       throw Problem(409, "comparing", "A comparison with the payment provider is running", "Wait for it to finish.")
@@ -106,7 +105,7 @@ final class BillingPause {
     reconciliation = started
     // With a context of its own, so that the request's deadline does not apply.
     reconciliationTask = RequestContext(id: "").starting { world.spawner.spawn { await started.run() } }
-    return WebResponse(started.report, status: 202)
+    return started.report
   }
 
   func stop() { reconciliationTask?.cancel() }

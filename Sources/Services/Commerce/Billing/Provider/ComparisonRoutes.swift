@@ -23,13 +23,29 @@ public struct ComparisonStatus: APIObject {
 
 public struct DifferenceResolution: APIObject {
   public static var blank: Self { Self() }
-  public var isOtherProduct = false
+  var isOtherProduct = false
 
   public mutating func list(_ field: inout APIFields) {
     field(
-      "is_other_product", &isOtherProduct, "For a stripe_subscription: Marquee may charge beside it.",
-      presence: .defaulted)
+      "is_other_product", &isOtherProduct,
+      "The Stripe subscription is for another product, so Marquee may charge beside it.",
+      presence: .defaulted, option: .named("--other-product"))
   }
+}
+
+extension BillingService {
+  public static let comparisonStatus = Operation<NoContent, ComparisonStatus>(
+    .get, "/billing/comparison", access: .support, listener: .admin, name: "billingComparison",
+    summary: "Lists what staff have to decide about payments.", command: ["billing", "differences"],
+    answers: [(200, "The state of the comparison with the payment provider, and the open differences.")])
+  public static let compare = Operation<NoContent, ComparisonStatus>(
+    .post, "/billing/comparison", access: .support, listener: .admin, name: "compareBilling",
+    summary: "Starts a comparison with the payment provider now. Poll this node for its result.",
+    answers: [(202, "The comparison has started."), BillingAnswer.unavailable])
+  public static let resolveDifference = Operation<DifferenceResolution, Difference>(
+    .put, "/billing/differences/{id}/resolution", access: .support, listener: .admin, name: "resolveBillingDifference",
+    summary: "Closes a difference that you have dealt with.", command: ["billing", "resolve"],
+    answers: [(200, "The difference."), (404, "No such difference is open.")])
 }
 
 /// Loop-bound.
@@ -40,38 +56,21 @@ struct ComparisonRoutes {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/billing/comparison", access: .support, listener: .admin, operation: "billingComparison",
-        summary: "Returns the state of the comparison with the payment provider, and the open differences.",
-        answers: [(200, "The state."), BillingAnswer.noQuorum], result: .response(ComparisonStatus.self)
-      ) { _ in
+      BillingService.comparisonStatus.route { _, _ in
         try await comparison.refreshStatus()
-        return WebResponse(comparison.status)
+        return comparison.status
       },
-      Route(
-        .post, "/billing/comparison", access: .support, listener: .admin, operation: "compareBilling",
-        summary: "Starts a comparison with the payment provider now. Poll this node for its result.",
-        answers: [(202, "The comparison has started."), BillingAnswer.unavailable],
-        result: .response(ComparisonStatus.self)
-      ) { _ in
+      BillingService.compare.route { _, _ in
         try await store.restores.state().requireRunning()
         try await comparison.refreshStatus()
         comparison.request()
-        return WebResponse(comparison.status, status: 202)
+        return comparison.status
       },
-      Route(
-        .put, "/billing/differences/{id}/resolution", access: .support, listener: .admin,
-        operation: "resolveBillingDifference", summary: "Closes a difference that staff have dealt with.",
-        body: .request(DifferenceResolution.self),
-        answers: [
-          (200, "The difference."), BillingAnswer.malformed, (404, "No such difference is open."),
-          BillingAnswer.noQuorum,
-        ], result: .response(Difference.self), handler: resolve),
+      BillingService.resolveDifference.route(resolve),
     ]
   }
 
-  private func resolve(_ request: WebRequest) async throws -> WebResponse {
-    let resolution = try DifferenceResolution(request: request.json)
+  private func resolve(_ request: WebRequest, _ resolution: DifferenceResolution) async throws -> Difference {
     guard let difference = try await differences.open().first(where: { $0.id == request.parameters["id"] }) else {
       throw Problem(404, "no-difference", "No such difference is open", "`marquee billing differences` lists them.")
     }
@@ -85,6 +84,6 @@ struct ComparisonRoutes {
     }
     try await differences.resolve(difference)
     try await comparison.refreshStatus()
-    return WebResponse(difference)
+    return difference
   }
 }

@@ -20,12 +20,12 @@ final class ProviderComparison {
     var cursor: String?
     var nextSeconds: Int64 = 0
 
-    mutating func list(_ member: inout Members) {
-      member("since_second", &sinceSeconds)
-      member("compared_second", &comparedSeconds)
-      member("began_second", &beganSeconds)
-      member("cursor", &cursor)
-      member("next_second", &nextSeconds)
+    mutating func list(_ field: inout APIFields) {
+      field("since_second", &sinceSeconds)
+      field("compared_second", &comparedSeconds)
+      field("began_second", &beganSeconds)
+      field("cursor", &cursor)
+      field("next_second", &nextSeconds)
     }
   }
 

@@ -8,6 +8,17 @@ import Sessions
 import Web
 import World
 
+extension BillingService {
+  public static let subscriberReport = Operation<NoContent, SubscriberReport>(
+    .get, "/billing/report", access: .operations, listener: .admin, name: "subscriberReport",
+    summary: "Reports subscribers, trials, churn, recurring revenue and revenue by month.",
+    query: [
+      RouteField("from", .string, isRequired: false, "The first month, such as 2027-01. Default: 11 before the last."),
+      RouteField("to", .string, isRequired: false, "The last month. Default: this month."),
+      RouteField("format", .oneOf(["json", "csv"]), isRequired: false, "Default: json."),
+    ], answers: [(200, "The report."), (202, "The ledger is being read. Repeat the request in a second.")])
+}
+
 /// Loop-bound.
 final class ReportRoute {
   private final class Pass {
@@ -48,21 +59,7 @@ final class ReportRoute {
     self.world = world
   }
 
-  var route: Route {
-    Route(
-      .get, "/billing/report", access: .operations, listener: .admin, operation: "subscriberReport",
-      summary: "Reports subscribers, trials, churn, recurring revenue and revenue by month.",
-      query: [
-        RouteField(
-          "from", .string, isRequired: false, "The first month, such as 2027-01. Default: 11 before the last."),
-        RouteField("to", .string, isRequired: false, "The last month. Default: this month."),
-        RouteField("format", .oneOf(["json", "csv"]), isRequired: false, "Default: json."),
-      ],
-      answers: [
-        (200, "The report."), (202, "The ledger is being read. Repeat the request in a second."),
-        (400, "The request is malformed."), (503, "Too few nodes are up."),
-      ], result: .response(SubscriberReport.self), handler: answer)
-  }
+  var route: Route { BillingService.subscriberReport.rawRoute(answer) }
 
   func stop() { task?.cancel() }
 

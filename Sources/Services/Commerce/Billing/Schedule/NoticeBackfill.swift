@@ -12,9 +12,9 @@ final class NoticeBackfill {
     var lastAccount: String?
     var isDone = false
 
-    mutating func list(_ member: inout Members) {
-      member("last_account", &lastAccount)
-      member("is_done", &isDone)
+    mutating func list(_ field: inout APIFields) {
+      field("last_account", &lastAccount)
+      field("is_done", &isDone)
     }
   }
 

@@ -7,6 +7,38 @@ import Ledger
 import Web
 import World
 
+extension BillingService {
+  private static let changed = [(200, "The request succeeded."), BillingAnswer.unsuited]
+
+  public static let priceBook = Operation<NoContent, PriceBookVersions>(
+    .get, "/billing/prices", access: .operations, listener: .admin, name: "priceBook",
+    summary: "Lists the versions of the price book, oldest first.", answers: [(200, "The versions.")])
+  public static let withdrawPrices = Operation<NoContent, EmptyObject>(
+    .delete, "/billing/prices/{from}", access: .operations, listener: .admin, name: "withdrawPrices",
+    summary: "Withdraws a price book that is at least two days ahead.", command: ["billing", "withdraw"],
+    answers: changed)
+  public static let publishPrices = Operation<PriceBookRequest, EmptyObject>(
+    .post, "/billing/prices", access: .operations, listener: .admin, name: "publishPrices",
+    summary: "Publishes a price book version, which takes effect on its from date.", answers: changed,
+    maxBodyBytes: UInt64(PriceBook.maxBytes))
+  public static let addPromotion = Operation<PromotionRequest, Promotion>(
+    .post, "/billing/promotions", access: .operations, listener: .admin, name: "addPromotion",
+    summary: "Creates a code for a percentage off the first months.", command: ["billing", "promotion"],
+    answers: [(200, "The promotion, which each account can use once."), BillingAnswer.unsuited])
+  public static let promotions = Operation<NoContent, APIList<ListedPromotion>>(
+    .get, "/billing/promotions", access: .support, listener: .admin, name: "promotions",
+    summary: "Lists the promotion codes.", command: ["billing", "promotions"],
+    answers: [(200, "Up to 1,000 promotions, the ended ones last.")])
+  public static let endPromotion = Operation<NoContent, Promotion>(
+    .delete, "/billing/promotions/{code}", access: .support, listener: .admin, name: "endPromotion",
+    summary: "Ends a promotion code. Its users keep their discount.", command: ["billing", "end-promotion"],
+    answers: [(200, "The promotion, which has ended for good."), (404, "No such code.")])
+  public static let addGift = Operation<GiftRequest, GiftCode>(
+    .post, "/billing/gifts", access: .operations, listener: .admin, name: "addGift",
+    summary: "Creates a single-use gift code.", command: ["billing", "gift"],
+    answers: [(200, "The code. It is returned once and is not stored.")])
+}
+
 /// Loop-bound.
 struct PriceRoutes {
   private static let maxListed = 1000
@@ -18,97 +50,49 @@ struct PriceRoutes {
 
   var routes: [Route] {
     [
-      operate(.get, "/prices", "priceBook", "Lists the versions of the price book, oldest first.", .none) { _ in
-        try await self.store.prices.versions()
+      BillingService.priceBook.route { _, _ in try await store.prices.versions() },
+      BillingService.withdrawPrices.route { request, _ in
+        try await store.prices.withdraw(request.parameter("from").day())
+        return .blank
       },
-      operate(
-        .delete, "/prices/{from}", "withdrawPrices", "Withdraws a version that is at least two days ahead.", .none
-      ) {
-        try await self.store.prices.withdraw($0.parameter("from").day())
-        return EmptyObject.blank
+      BillingService.publishPrices.rawRoute { request in
+        try await store.prices.publish(request.json.json)
+        return WebResponse(EmptyObject.blank)
       },
-      operate(
-        .post, "/prices", "publishPrices", "Publishes a price book version, which takes effect on its from date.",
-        .request(PriceBookRequest.self), maxBodyBytes: PriceBook.maxBytes
-      ) { request in
-        try await self.store.prices.publish(request.json.json)
-        return EmptyObject.blank
-      },
-      operate(
-        .post, "/promotions", "addPromotion",
-        "Creates a promotion code: a percentage off the first months, once per account.",
-        .request(PromotionRequest.self)
-      ) { request in
-        let body = try PromotionRequest(request: request.json)
-        var promotion = Promotion()
-        promotion.code = body.code
-        promotion.percent = Int64(body.percent)
-        promotion.months = Int64(body.months)
-        promotion.until = Day(body.until.json)
-        if let until = promotion.until, until < Day(atMilliseconds: self.clock.wallMilliseconds) {
+      BillingService.addPromotion.route { request, body in
+        if let until = body.promotion.until, until < Day(atMilliseconds: clock.wallMilliseconds) {
           throw request.json["until"].refused("The date is in the past.")
         }
-        promotion.maxUses = body.maxUses.map { Int64($0) }
-        try await self.codes.add(promotion)
-        return try await codes.promotion(promotion.code)
+        try await codes.add(body.promotion)
+        return try await codes.promotion(body.promotion.code)
       },
-      Route(
-        .get, "/billing/promotions", access: .support, listener: .admin, operation: "promotions",
-        summary: "Lists up to 1,000 promotion codes, the ended ones last.",
-        answers: [(200, "The promotions."), BillingAnswer.noQuorum], result: .response(PromotionList.self)
-      ) { _ in WebResponse(try await promotions()) },
-      Route(
-        .delete, "/billing/promotions/{code}", access: .support, listener: .admin, operation: "endPromotion",
-        summary: "Ends a promotion code for good. Customers who have used it keep their discount.",
-        answers: [
-          (200, "The promotion."), BillingAnswer.malformed, (404, "No such code."), BillingAnswer.unsuited,
-          BillingAnswer.noQuorum,
-        ],
-        result: .response(Promotion.self)
-      ) { request in
+      BillingService.promotions.route { _, _ in APIList(try await promotions()) },
+      BillingService.endPromotion.route { request, _ in
         let stored = try await codes.promotion(request.parameter("code").text(maxBytes: 64))
         var ended = stored
         ended.isEnded = true
         try await codes.replace(stored, with: ended)
-        return WebResponse(ended)
+        return ended
       },
-      operate(
-        .post, "/gifts", "addGift", "Creates a single-use gift code. The code is returned once and is not stored.",
-        .request(GiftRequest.self), addGift),
+      BillingService.addGift.route(addGift),
     ]
   }
 
-  private func operate<Response: APIResponse>(
-    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: RouteBody,
-    maxBodyBytes: Int = WebRequest.maxJSONBytes, _ handle: @escaping (WebRequest) async throws -> Response
-  ) -> Route {
-    Route(
-      method, "/billing" + path, access: .operations, listener: .admin, maxBodyBytes: UInt64(maxBodyBytes),
-      operation: operation, summary: summary,
-      body: body,
-      answers: [
-        (200, "The request succeeded."), BillingAnswer.malformed, BillingAnswer.unsuited, BillingAnswer.noQuorum,
-      ],
-      result: .response(Response.self)
-    ) { WebResponse(try await handle($0)) }
-  }
-
-  private func promotions() async throws -> PromotionList {
+  private func promotions() async throws -> [ListedPromotion] {
     var first: [Promotion] = []
     func order(_ promotion: Promotion) -> (Int, String) { (promotion.isEnded == nil ? 0 : 1, promotion.code) }
     try await store.session.scan(Codes.promotions, pageRows: 5000) { page in
       first = Array((first + page).sorted { order($0) < order($1) }.prefix(Self.maxListed))
     }
-    var list = PromotionList()
+    var list: [ListedPromotion] = []
     for promotion in first {
       let uses = try await Quotas(session: store.strong).uses(of: promotion)
-      list.promotions.append(promotion.json.adding(uses.map { [JSON.Member("uses", .integer($0))] } ?? []))
+      list.append(ListedPromotion(promotion: promotion, uses: uses))
     }
     return list
   }
 
-  private func addGift(_ request: WebRequest) async throws -> GiftCode {
-    let gift = try GiftRequest(request: request.json)
+  private func addGift(_ request: WebRequest, _ gift: GiftRequest) async throws -> GiftCode {
     guard let (currency, most) = try await store.prices.book().largestCredit(in: gift.currency) else {
       throw request.json["currency"].refused("The price book has no price in this currency.")
     }

@@ -9,34 +9,47 @@ public struct CustomerBilling: APIObject {
   public static var blank: Self { Self() }
   public var standing = Standing()
   public var currency: String?
-  public var documents: [JSON] = []
-  /// A payment's number is its position, so one that this release cannot read must stay in the list.
-  public var payments: [JSON] = []
-  public var adjustments: [JSON] = []
+  public var documents: [NumberedDocument] = []
+  public var payments: [Payment] = []
+  public var adjustments: [Adjustment] = []
   var currencyUnits: [String: Int64] = [:]
   public var refundable: [Int64] = []
   public var renewal: UpcomingRenewal?
-  var plans: [JSON] = []
+  var plans: [PlanTerms] = []
 
   public mutating func list(_ field: inout APIFields) {
     field("account", &standing)
     field("currency", &currency)
-    field("documents", &documents, "Invoices and credit notes as they are stored, each with its number.")
+    field("documents", &documents, "Invoices and credit notes.")
     field("payments", &payments)
     field("adjustments", &adjustments)
     field("currency_units", &currencyUnits, "How many minor units each currency has.")
     field("refundable", &refundable, "For each payment, the amount that can still be refunded.")
     field("renewal", &renewal, "The next renewal's terms, day, total and currency. Absent if none is coming.")
-    field("plans", &plans, "Those that the account can have, each with its id, name and interval.")
+    field("plans", &plans, "Those that the account can have.")
   }
 }
 
-public struct BillingEvents: APIObject {
+public struct NumberedDocument: APIObject {
   public static var blank: Self { Self() }
-  public var events: [JSON] = []
+  public var document = Document()
 
   public mutating func list(_ field: inout APIFields) {
-    field("events", &events, "As they are stored, each with its sequence number.")
+    document.list(&field)
+    var number = document.number
+    field("number", &number, "Null until it has been assigned.", presence: .nullable)
+  }
+}
+
+public struct NumberedEvent: APIListItem {
+  public static let listName = "events"
+  public static var blank: Self { Self() }
+  public var event = Event()
+  var sequence: Int64 = 0
+
+  public mutating func list(_ field: inout APIFields) {
+    event.list(&field)
+    field("sequence", &sequence)
   }
 }
 
@@ -81,14 +94,14 @@ public struct AdjustmentRequest: APIObject {
   }
 }
 
-public struct NumberedAdjustment: StoredObject {
+public struct NumberedAdjustment: APIObject {
+  public static var blank: Self { Self() }
   public var adjustment = Adjustment()
   public var number: Int64 = 0
 
-  public init() {}
-  public mutating func list(_ member: inout Members) {
-    adjustment.list(&member)
-    member("number", &number)
+  public mutating func list(_ field: inout APIFields) {
+    adjustment.list(&field)
+    field("number", &number)
   }
 }
 
@@ -126,7 +139,7 @@ public struct PriceBookVersions: APIObject {
   }
 
   public static var blank: Self { Self() }
-  public var versions: [JSON] = []
+  public var versions: [APIVerbatim<PriceBookRequest>] = []
   var hasExample = false
   public var today = ""
   var countries: [String] = []
@@ -160,14 +173,14 @@ struct SubscriptionImportRequest: APIObject {
 }
 
 /// The outline of a price book. `PriceBook.Version` reads it.
-struct PriceBookRequest: APIObject {
-  static var blank: Self { Self() }
-  var from = ""
+public struct PriceBookRequest: APIObject {
+  public static var blank: Self { Self() }
+  public var from = ""
   var plans: [JSON]?
   var sellers = JSON.null
   var markets: [JSON] = []
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     field("from", &from, "A date at least two days ahead, or now.")
     field("plans", &plans, "Default: the built-in basic, standard and premium.")
     field("sellers", &sellers)
@@ -177,49 +190,52 @@ struct PriceBookRequest: APIObject {
 
 public struct PromotionRequest: APIObject {
   public static var blank: Self { Self() }
-  public var code = ""
-  public var percent = 0
-  public var months = 0
-  public var until: String?
-  public var maxUses: Int?
+  var promotion = Promotion()
 
   public mutating func list(_ field: inout APIFields) {
-    field("code", &code) { try $0.identifier(maxBytes: 32).uppercased() }
-    field("percent", &percent) { try $0.int(in: 1...100) }
-    field("months", &months) { try $0.int(in: 1...36) }
-    field("max_uses", &maxUses, "How many accounts may use the code.") { try $0.int(in: 1...1_000_000) }
-    field("until", &until, "The first day on which the code is no longer accepted.", format: "date") {
-      try $0.day().description
+    field("code", &promotion.code, option: .position("CODE")) { try $0.identifier(maxBytes: 32).uppercased() }
+    field("percent", &promotion.percent, option: .position("PERCENT")) { try $0.integer(in: 1...100) }
+    field("months", &promotion.months, option: .position("MONTHS")) { try $0.integer(in: 1...36) }
+    field(
+      "until", &promotion.until, "The first day on which the code is no longer accepted.",
+      option: .named("--until", value: "DAY"))
+    field("max_uses", &promotion.maxUses, "How many accounts may use the code (default: any number).") {
+      try $0.integer(in: 1...1_000_000)
     }
   }
 }
 
-public struct PromotionList: APIObject {
+public struct ListedPromotion: APIListItem {
+  public static let listName = "promotions"
   public static var blank: Self { Self() }
-  public var promotions: [JSON] = []
+  public var promotion = Promotion()
+  public var uses: Int64?
 
   public mutating func list(_ field: inout APIFields) {
-    field("promotions", &promotions, "As they are stored. One with max_uses also has uses.")
+    promotion.list(&field)
+    field("uses", &uses, "Only with max_uses.")
   }
 }
 
 public struct GiftRequest: APIObject {
   public static var blank: Self { Self() }
-  public var amount: Int64 = 0
-  public var currency = ""
+  var amount: Int64 = 0
+  var currency = ""
 
   public mutating func list(_ field: inout APIFields) {
     // Its limits depend on the price book, so the route checks it.
-    field("amount", &amount, "Amount in minor units.") { $0.json.integer ?? 0 }
-    field("currency", &currency)
+    field("amount", &amount, "Amount in minor units.", option: .omitted) { $0.json.integer ?? 0 }
+    field("currency", &currency, option: .position("CURRENCY"))
   }
 }
 
 public struct ResumeRequest: APIObject {
   public static var blank: Self { Self() }
-  public var isDryRun = false
+  var isDryRun = false
 
   public mutating func list(_ field: inout APIFields) {
-    field("is_dry_run", &isDryRun, "Only report what would be recorded.", presence: .defaulted)
+    field(
+      "is_dry_run", &isDryRun, "Shows what would be recorded, and changes nothing.", presence: .defaulted,
+      option: .named("--dry-run"))
   }
 }

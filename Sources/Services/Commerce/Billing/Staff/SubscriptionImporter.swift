@@ -17,13 +17,11 @@ struct SubscriptionImporter {
 
   var route: Route {
     Route(
-      .put, SupportRoutes.account + "/import", access: .operations, listener: .admin, operation: "importSubscription",
+      .put, BillingService.accountPath + "/import", access: .operations, listener: .admin,
+      operation: "importSubscription",
       summary: "Gives an account a subscription that was paid for elsewhere. Nothing is charged until it renews.",
       body: .request(SubscriptionImportRequest.self),
-      answers: [
-        (200, "What was done."), BillingAnswer.malformed, (404, "No such account."), BillingAnswer.unsuited,
-        BillingAnswer.unavailable,
-      ],
+      answers: [(200, "What was done."), (404, "No such account."), BillingAnswer.unsuited, BillingAnswer.unavailable],
       result: .response(SubscriptionImportRequest.self)
     ) { request in
       var body = try SubscriptionImportRequest(request: request.json)

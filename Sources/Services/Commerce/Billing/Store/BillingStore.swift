@@ -26,16 +26,16 @@ struct Tasks: StoredObject {
   var dueMilliseconds: Int64?
   var dueVersion: Int64 = 0, shard: Int64 = 0
 
-  mutating func list(_ member: inout Members) {
-    member("version", &version)
-    member("plan_stamp", &planStamp)
-    member("mirrored_stamp", &mirroredStamp)
-    member("told", &told)
-    member("saved_instruction_ms", &savedInstruction)
-    member("stalls", &stalls)
-    member("due_ms", &dueMilliseconds)
-    member("due_version", &dueVersion)
-    member("shard", &shard)
+  mutating func list(_ field: inout APIFields) {
+    field("version", &version)
+    field("plan_stamp", &planStamp)
+    field("mirrored_stamp", &mirroredStamp)
+    field("told", &told)
+    field("saved_instruction_ms", &savedInstruction)
+    field("stalls", &stalls)
+    field("due_ms", &dueMilliseconds)
+    field("due_version", &dueVersion)
+    field("shard", &shard)
   }
 }
 
@@ -284,7 +284,7 @@ final class BillingStore {
 extension ResultRow {
   /// - Throws: where somebody has written something else there.
   func body<Value: StoredObject>(_ column: String = "body") throws(QueryFailure) -> Value {
-    guard let json = try? JSON(parsing: required(column) as String), let value = Value(json) else {
+    guard let json = try? JSON(parsing: required(column) as String), let value = Value(stored: json) else {
       throw .invalid("a billing row is not a valid \(Value.self)")
     }
     return value

@@ -2,7 +2,6 @@
 // `SeriesGuard` also notes here the invoice series that it has closed.
 
 import Base
-import Ledger
 import Sessions
 import Web
 

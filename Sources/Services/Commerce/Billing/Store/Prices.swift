@@ -56,7 +56,8 @@ final class Prices {
   func versions() async throws -> PriceBookVersions {
     let all = try await published()
     return PriceBookVersions(
-      versions: all.map(\.json), hasExample: example != nil, today: "\(today)", countries: Countries.codes.sorted(),
+      versions: all.map { APIVerbatim($0.json) }, hasExample: example != nil, today: "\(today)",
+      countries: Countries.codes.sorted(),
       currencies: Currency.byCode.mapValues { .init(unit: $0.unit, minPrice: $0.minPrice) })
   }
 
