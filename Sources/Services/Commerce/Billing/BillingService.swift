@@ -17,7 +17,6 @@ public final class BillingService: Service {
   let numbering: DocumentNumbering
   let schedule: Schedule
   let comparison: ProviderComparison
-  let backfill: NoticeBackfill
   let pause: BillingPause
   let world: World
   private let reports: ReportRoute
@@ -68,7 +67,6 @@ public final class BillingService: Service {
       try await tasks.look(at: $0, dueBy: $1)
     }
     comparison = ProviderComparison(processor: processor)
-    backfill = NoticeBackfill(store: store, clock: clock)
     pause = BillingPause(store: store, provider: provider, world: world)
     reports = ReportRoute(store: store, world: world)
     checks = OrderChecks(store: store, settings: options.settings, country: options.country, clock: clock)
@@ -110,7 +108,7 @@ public final class BillingService: Service {
   }
 
   public var jobs: [BackgroundJob] {
-    [schedule.job, store.shards.job, numbering.queue.job, pause.job, store.prices.job, comparison.job, backfill.job]
+    [schedule.job, store.shards.job, numbering.queue.job, pause.job, store.prices.job, comparison.job]
   }
 
   public var findings: [ServiceFinding] {

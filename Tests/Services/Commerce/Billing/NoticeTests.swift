@@ -101,14 +101,21 @@ import World
     #expect(shop.emails(about: "offer ends").map { $0.contains("on 2027-05-01 for EUR 6.99") } == [true])
   }
 
-  @Test func anUpgradeSchedulesComingNoticesAndSendsNoOldOnes() throws {
+  @Test func aRequestedVisitSchedulesComingNoticesAndSendsNoOldOnes() throws {
     let shop = try StripeShop(trialDays: 14)
-    shop.bed.level.current = FeatureGate.ownPlans.level
     try shop.subscribe("yearly")
     try shop.pass(days: 15, 1, 1)
-    shop.bed.level.current = .newest
+    #expect(shop.bed.bed.error("TRUNCATE marquee_strong.billing_due") == "")
     let sent = shop.bed.listener.letters.count
-    try shop.wait { try await shop.bed.service.backfill.job.runOnce(in: shop.bed.loop.world) }
+    let store = shop.bed.service.store
+    try shop.wait {
+      let record = try await store.read(BillingBed.id(1))
+      let account = AccountVersion(id: record.id, version: record.version)
+      // A step that is repeated asks twice.
+      for delay: Int64 in [0, 10] {
+        try await store.due.requestVisits(of: [account], atMilliseconds: record.books.nowMilliseconds + delay)
+      }
+    }
     try shop.pass(days: 1)
     #expect(shop.bed.listener.letters.count == sent)
     try shop.pass(days: 340)

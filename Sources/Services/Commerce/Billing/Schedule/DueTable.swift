@@ -15,7 +15,7 @@ struct DueRow {
 }
 
 /// Loop-bound.
-final class DueTable {
+public final class DueTable {
   static let table = ServiceTable(
     "marquee_strong.billing_due",
     """
@@ -26,21 +26,35 @@ final class DueTable {
     (shard INT, due_at TIMESTAMP, user_id UUID, version BIGINT, PRIMARY KEY ((shard), due_at, user_id, version))
     WITH gc_grace_seconds = 10800
     """)
+  private static let maxBatch = 64
   private static let insert =
     "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?)"
   private static let delete =
     "DELETE FROM marquee_strong.billing_due WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?"
 
   private let session: QuorumSession
-  private let groups = GroupCommit<Int, DueRow, Void>(maxItems: 64)
+  private let groups = GroupCommit<Int, DueRow, Void>(maxItems: maxBatch)
 
-  init(session: QuorumSession) { self.session = session }
+  public init(session: QuorumSession) { self.session = session }
 
   /// Returns once the row is on the replicas' disks, which only a lightweight transaction guarantees.
   func add(_ row: DueRow) async throws {
     try await groups.submit(row, to: row.shard) { rows in
       try await write(rows)
       return rows.map { _ in }
+    }
+  }
+
+  /// Has the schedule visit accounts and work out anew when they are due, unless they change first, which does the
+  /// same. The rows wait while billing is paused or disabled.
+  public func requestVisits(of accounts: [AccountVersion], atMilliseconds moment: Int64) async throws {
+    for first in stride(from: 0, to: accounts.count, by: Self.maxBatch) {
+      let shard = Int(accounts[first].id.low % UInt64(ScheduleShards.minCount))
+      // The schedule follows a row of a version to come.
+      let rows = accounts[first...].prefix(Self.maxBatch).map {
+        DueRow(shard: shard, milliseconds: moment, account: $0.id, version: $0.version + 1)
+      }
+      try await write(rows)
     }
   }
 

@@ -39,9 +39,14 @@ struct Tasks: StoredObject {
   }
 }
 
-struct AccountVersion {
+public struct AccountVersion {
   let id: UUID
   let version: Int64
+
+  public init(id: UUID, version: Int64) {
+    self.id = id
+    self.version = version
+  }
 }
 
 struct BillingRecord {
@@ -157,13 +162,6 @@ final class BillingStore {
     return (try rows[0].body(), tasks.planStamp)
   }
 
-  /// In token order.
-  func accounts(after last: UUID?, limit: Int) async throws -> [UUID] {
-    let range = last == nil ? "" : "WHERE token(user_id) > token(?) "
-    let select = "SELECT DISTINCT user_id FROM \(Self.table) \(range)LIMIT \(limit)"
-    return try await session.execute(select, last.map { [.uuid($0)] } ?? []).map { try $0.required("user_id") }
-  }
-
   /// Reads the account's whole history.
   func figures(of id: UUID) async throws -> MonthlyFigures {
     let select = "SELECT kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN ('document', 'entry', 'event')"
@@ -250,7 +248,7 @@ final class BillingStore {
   // MARK: When it is due
 
   /// Whether somebody outside its partition has yet to hear or to answer.
-  func hasTasks(_ record: BillingRecord) -> Bool {
+  private func hasTasks(_ record: BillingRecord) -> Bool {
     let (books, standing) = (record.books, record.books.standing)
     if record.hasProviderFailed || record.unsavedInstruction != nil { return true }
     return (books.pending != nil && !books.awaitsDebit) || !books.pendingRefunds.isEmpty || standing.claim != nil
