@@ -82,7 +82,7 @@ final class Subscriber {
       }
       try await post.brand.load()
       let details = try await session.strong.readCommitted(AccountDetails.of(account))
-      let translator = post.brand.translator(for: details?.language)
+      let translator = post.brand.translator(for: details.language)
       let email = BillingEmail(t: translator).email(
         about: event, site: post.site, cancellationPath: links.path(for: account, email: address))
       let letter = post.letter(email, to: address, translator)
