@@ -195,7 +195,7 @@ public struct ImportedTerms {
   }
 
   private static func lastDay(_ text: String?, today: Day) throws(Problem) -> Day {
-    guard let day = Day(.string(text)), day - today <= maxDaysAhead else {
+    guard let day = Day(text.apiJSON), day - today <= maxDaysAhead else {
       throw .badRequest(
         "A paid plan needs a paid-until date within the next ten years, such as \(today + 30).", pointer: "/paid_until")
     }
