@@ -107,11 +107,16 @@ import Web
     // Besides the frame's look at the session.
     #expect(bed.runner.statements.count == 6)
     bed.loop.pass(.seconds(6))
-    try bed.round()
-    let own = bed.runner.statements.filter { !$0.contains("billing_shards") && !$0.hasPrefix("SELECT due_at") }
+    for _ in 0..<2 {
+      try bed.round()
+      bed.loop.pass(.seconds(7))
+    }
+    let polls = ["billing_shards", "SELECT due_at", "FROM marquee_strong.invoice_queue"]
+    let own = bed.runner.statements.filter { statement in !polls.contains { statement.contains($0) } }
     // A batch of numbers is checked against the provider, and sent to it.
     let checks = own.count { $0.contains("billing_checkpoints") || $0.hasPrefix("SELECT series, last") }
-    #expect(try own.count - checks == 13 && checks == 5 && bed.audit().underWay == [])
+    #expect([own.count - checks, checks] == [20, 5], "\(own)")
+    #expect(try bed.audit().underWay == [])
   }
 
   @Test func webhooksAreNotBelievedButLookedInto() throws {
