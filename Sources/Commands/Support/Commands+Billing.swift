@@ -8,7 +8,6 @@ import Connect
 import Ledger
 import LocalSystem
 import Web
-import World
 
 extension Command {
   private static let reason = OptionRule(

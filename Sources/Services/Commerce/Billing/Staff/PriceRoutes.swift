@@ -2,7 +2,6 @@
 
 import Base
 import Crypto
-import HTTP
 import Ledger
 import Web
 import World

@@ -1,7 +1,6 @@
 // What support does for one account, on the operators' listener.
 
 import Base
-import HTTP
 import Ledger
 import Payments
 import Sessions
