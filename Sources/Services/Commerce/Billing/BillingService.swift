@@ -17,7 +17,6 @@ public final class BillingService: Service {
   let numbering: DocumentNumbering
   let schedule: Schedule
   let comparison: ProviderComparison
-  let backfill: NoticeBackfill
   let pause: BillingPause
   let world: World
   private let reports: ReportRoute
@@ -40,8 +39,7 @@ public final class BillingService: Service {
     let metrics = BillingMetrics(logger: logger)
     let numbers = InvoiceNumbers(
       session: strong, seriesGuard: SeriesGuard(provider: provider, session: strong, clock: clock))
-    let queue = InvoiceQueue(
-      session: session, numbers: numbers, restores: restores, clock: clock, featureLevel: options.featureLevel)
+    let queue = InvoiceQueue(session: session, numbers: numbers, restores: restores, clock: clock)
     numbering = DocumentNumbering(numbers: numbers, queue: queue, metrics: metrics)
     let systems = options.events.map { events in
       events.urls.map {
@@ -54,8 +52,7 @@ public final class BillingService: Service {
       [Subscriber.customer($0, links: links, bounces: bounces, restores: restores, world: world)]
     }
     let subscribers = (systems ?? []) + (customer ?? [])
-    let shards = ScheduleShards(
-      session: strong, hostID: options.hostID, members: options.members, featureLevel: options.featureLevel)
+    let shards = ScheduleShards(session: strong, hostID: options.hostID, members: options.members)
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices),
       restores: restores, shards: shards, clock: clock, subscribers: subscribers.map(\.name), policy: { options.policy }
@@ -70,7 +67,6 @@ public final class BillingService: Service {
       try await tasks.look(at: $0, dueBy: $1)
     }
     comparison = ProviderComparison(processor: processor)
-    backfill = NoticeBackfill(store: store, clock: clock)
     pause = BillingPause(store: store, provider: provider, world: world)
     reports = ReportRoute(store: store, world: world)
     checks = OrderChecks(store: store, settings: options.settings, country: options.country, clock: clock)
@@ -112,7 +108,7 @@ public final class BillingService: Service {
   }
 
   public var jobs: [BackgroundJob] {
-    [schedule.job, store.shards.job, numbering.queue.job, pause.job, store.prices.job, comparison.job, backfill.job]
+    [schedule.job, store.shards.job, numbering.queue.job, pause.job, store.prices.job, comparison.job]
   }
 
   public var findings: [ServiceFinding] {
@@ -168,8 +164,8 @@ public final class BillingService: Service {
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     let books = try await store.read(person.userID).books
     let all = JSON.object([
-      "account": books.standing.json, "documents": books.documents.json,
-      "payments": books.payments.map(\.forCustomer).json,
+      "account": books.standing.json, "documents": books.documents.apiJSON,
+      "payments": books.payments.map(\.forCustomer).apiJSON,
       "details": try await BuyerTable(session: store.session).versions(of: person.userID).apiJSON,
     ])
     return [JSON.Member("billing", all)]

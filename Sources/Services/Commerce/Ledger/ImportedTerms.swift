@@ -24,8 +24,6 @@ public struct ImportedTerms {
   public private(set) var unpaidSubscription: ProviderSubscription?
   public private(set) var warnings: [String] = []
 
-  public var hasOwnPrice: Bool { listing?.isOwnPrice == true }
-
   /// - Parameter customer: nil if the row names none, or Stripe does not know them.
   public init(
     _ imported: ImportedSubscription, customer: ProviderCustomer?, prices: PriceBook, nowMilliseconds: Int64
@@ -197,7 +195,7 @@ public struct ImportedTerms {
   }
 
   private static func lastDay(_ text: String?, today: Day) throws(Problem) -> Day {
-    guard let day = Day(text.json), day - today <= maxDaysAhead else {
+    guard let day = Day(text.apiJSON), day - today <= maxDaysAhead else {
       throw .badRequest(
         "A paid plan needs a paid-until date within the next ten years, such as \(today + 30).", pointer: "/paid_until")
     }

@@ -12,11 +12,11 @@ public struct Seller: StoredObject, Sendable {
   public var id = "", name = "", address = "", taxID = ""
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("id", &id)
-    member("name", &name)
-    member("address", &address)
-    member("tax_id", &taxID)
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id)
+    field("name", &name)
+    field("address", &address)
+    field("tax_id", &taxID)
   }
 }
 
@@ -27,10 +27,10 @@ public struct Tax: StoredObject, Sendable {
   public var isIncluded = true
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("name", &name)
-    member("basis_points", &rate)
-    member("is_included", &isIncluded)
+  public mutating func list(_ field: inout APIFields) {
+    field("name", &name)
+    field("basis_points", &rate)
+    field("is_included", &isIncluded)
   }
 
   /// What is paid for a price, and how much of that is tax.
@@ -116,13 +116,13 @@ public struct PriceBook {
     fileprivate var markets: [String: Market] = [:]
     /// In the book's order.
     private(set) var listed: [(countries: [String], market: Market)] = []
-    private(set) var sellers: [Seller] = []
 
     /// - Parameter value: as `Cluster/schema/prices.json` shows it.
     /// - Throws: 400, with the member that is wrong.
     public init(_ value: RequestValue) throws(Problem) {
       from = try value.object(of: ["from", "plans", "sellers", "markets"])["from"].day()
       planList = try PlanList(value.optional("plans"))
+      var sellers: [Seller] = []
       for (id, named) in try value["sellers"].members() {
         guard id.utf8.count <= 8, id.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
           throw named.refused("A seller ID must be at most 8 capital letters. It is the prefix of its invoice numbers.")
@@ -160,8 +160,6 @@ public struct PriceBook {
       }
       for place in markets.keys { markets[place]?.regions = regions }
     }
-
-    public var hasRegions: Bool { markets.keys.contains { $0.count > 2 } }
 
     fileprivate func market(_ place: String) -> Market? { markets[place] ?? markets[String(place.prefix(2))] }
 
@@ -269,7 +267,7 @@ extension RequestValue {
     return try text()
   }
 
-  fileprivate func taxRate() throws(Problem) -> TaxRate {
+  func taxRate() throws(Problem) -> TaxRate {
     // A fraction below 1% is far more likely a percentage in the wrong unit, such as 7.25.
     guard let rate = TaxRate(json), rate.millionths <= TaxRate.whole / 2,
       rate.isWholeBasisPoints || rate.millionths > TaxRate.whole / 100

@@ -15,18 +15,18 @@ public struct Withdrawal: StoredObject, Sendable {
   private var usedDay: Day?
 
   public init() {}
-  public mutating func list(_ member: inout Members) {
-    member("last_day", &lastDay)
-    member("first_document", &firstDocument)
-    member("earlier_day", &earlierDay)
-    member("earlier_document", &earlierDocument)
-    member("used_day", &usedDay)
+  public mutating func list(_ field: inout APIFields) {
+    field("last_day", &lastDay)
+    field("first_document", &firstDocument)
+    field("earlier_day", &earlierDay)
+    field("earlier_document", &earlierDocument)
+    field("used_day", &usedDay)
   }
 
   /// The days that a new subscription would have; 0 if none.
   public static func offeredDays(in books: Books) -> Int64 {
     let wasUsed = books.standing.withdrawal?.usedDay.map { books.today - $0 < daysBetween } ?? false
-    return books.policy.level.allows(.chargeNotices) && !wasUsed ? books.policy.withdrawalDays : 0
+    return wasUsed ? 0 : books.policy.withdrawalDays
   }
 
   /// Nil if the account cannot withdraw.

@@ -17,13 +17,11 @@ struct SubscriptionImporter {
 
   var route: Route {
     Route(
-      .put, SupportRoutes.account + "/import", access: .operations, listener: .admin, operation: "importSubscription",
+      .put, BillingService.accountPath + "/import", access: .operations, listener: .admin,
+      operation: "importSubscription",
       summary: "Gives an account a subscription that was paid for elsewhere. Nothing is charged until it renews.",
       body: .request(SubscriptionImportRequest.self),
-      answers: [
-        (200, "What was done."), BillingAnswer.malformed, (404, "No such account."), BillingAnswer.unsuited,
-        BillingAnswer.unavailable,
-      ],
+      answers: [(200, "What was done."), (404, "No such account."), BillingAnswer.unsuited, BillingAnswer.unavailable],
       result: .response(SubscriptionImportRequest.self)
     ) { request in
       var body = try SubscriptionImportRequest(request: request.json)
@@ -38,15 +36,11 @@ struct SubscriptionImporter {
   }
 
   func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport {
-    try FeatureGate.importedSubscriptions.require(for: "Importing subscriptions", at: store.level)
     try await store.restores.state().requireRunning()
     let prices = try await store.prices.book(maxAge: .seconds(1))
     let terms = try ImportedTerms(
       imported, customer: await customer(ImportedTerms.checked(customerID: imported.customerID), for: account),
       prices: prices, nowMilliseconds: processor.clock.wallMilliseconds)
-    if terms.hasOwnPrice || terms.subscriptionToStop != nil {
-      try FeatureGate.chargeNotices.require(for: "Importing a customer's own terms", at: store.level)
-    }
     let record = try await store.read(account)
     var books = record.books
     var preview = SubscriptionImport(terms)

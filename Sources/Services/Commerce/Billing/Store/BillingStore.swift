@@ -26,22 +26,27 @@ struct Tasks: StoredObject {
   var dueMilliseconds: Int64?
   var dueVersion: Int64 = 0, shard: Int64 = 0
 
-  mutating func list(_ member: inout Members) {
-    member("version", &version)
-    member("plan_stamp", &planStamp)
-    member("mirrored_stamp", &mirroredStamp)
-    member("told", &told)
-    member("saved_instruction_ms", &savedInstruction)
-    member("stalls", &stalls)
-    member("due_ms", &dueMilliseconds)
-    member("due_version", &dueVersion)
-    member("shard", &shard)
+  mutating func list(_ field: inout APIFields) {
+    field("version", &version)
+    field("plan_stamp", &planStamp)
+    field("mirrored_stamp", &mirroredStamp)
+    field("told", &told)
+    field("saved_instruction_ms", &savedInstruction)
+    field("stalls", &stalls)
+    field("due_ms", &dueMilliseconds)
+    field("due_version", &dueVersion)
+    field("shard", &shard)
   }
 }
 
-struct AccountVersion {
+public struct AccountVersion {
   let id: UUID
   let version: Int64
+
+  public init(id: UUID, version: Int64) {
+    self.id = id
+    self.version = version
+  }
 }
 
 struct BillingRecord {
@@ -85,8 +90,6 @@ final class BillingStore {
   /// Their names in `Tasks.told`.
   private let subscribers: [String]
   private let policy: () -> BillingPolicy
-
-  var level: FeatureLevel { policy().level }
 
   init(
     session: QuorumSession, prices: Prices, restores: RestoreLog, shards: ScheduleShards, clock: any Clock,
@@ -157,13 +160,6 @@ final class BillingStore {
     guard rows.count == 2 else { return nil }
     let tasks: Tasks = try rows[1].body()
     return (try rows[0].body(), tasks.planStamp)
-  }
-
-  /// In token order.
-  func accounts(after last: UUID?, limit: Int) async throws -> [UUID] {
-    let range = last == nil ? "" : "WHERE token(user_id) > token(?) "
-    let select = "SELECT DISTINCT user_id FROM \(Self.table) \(range)LIMIT \(limit)"
-    return try await session.execute(select, last.map { [.uuid($0)] } ?? []).map { try $0.required("user_id") }
   }
 
   /// Reads the account's whole history.
@@ -252,7 +248,7 @@ final class BillingStore {
   // MARK: When it is due
 
   /// Whether somebody outside its partition has yet to hear or to answer.
-  func hasTasks(_ record: BillingRecord) -> Bool {
+  private func hasTasks(_ record: BillingRecord) -> Bool {
     let (books, standing) = (record.books, record.books.standing)
     if record.hasProviderFailed || record.unsavedInstruction != nil { return true }
     return (books.pending != nil && !books.awaitsDebit) || !books.pendingRefunds.isEmpty || standing.claim != nil
@@ -286,7 +282,7 @@ final class BillingStore {
 extension ResultRow {
   /// - Throws: where somebody has written something else there.
   func body<Value: StoredObject>(_ column: String = "body") throws(QueryFailure) -> Value {
-    guard let json = try? JSON(parsing: required(column) as String), let value = Value(json) else {
+    guard let json = try? JSON(parsing: required(column) as String), let value = Value(stored: json) else {
       throw .invalid("a billing row is not a valid \(Value.self)")
     }
     return value
