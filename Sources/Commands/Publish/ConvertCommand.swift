@@ -43,16 +43,12 @@ struct ConvertCommand {
       let status = StatusLine()
       defer { status.finish() }
       var command = ConvertCommand(watch: EncodeWatch(client: client, world: world, status: status))
-      do {
-        if let id { return try await command.convert(id) }
-        let ids = try await command.unconvertedTitles()
-        var result = CommandResult(.object(["video_ids": .strings(ids)]), lines: ids)
-        if !isDryRun { result = try await command.convert(all: ids) }
-        if ids.isEmpty { result.text = "every title has an avc1 ladder" }
-        return result
-      } catch let failure as CommandFailure where failure.problem == "not-found" {
-        throw CommandFailure("\(client.node) cannot convert titles; upgrade it, or name a node's API port with --node")
-      }
+      if let id { return try await command.convert(id) }
+      let ids = try await command.unconvertedTitles()
+      var result = CommandResult(.object(["video_ids": .strings(ids)]), lines: ids)
+      if !isDryRun { result = try await command.convert(all: ids) }
+      if ids.isEmpty { result.text = "every title has an avc1 ladder" }
+      return result
     }
   }
 

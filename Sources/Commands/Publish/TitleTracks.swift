@@ -62,14 +62,9 @@ struct TitleTracks {
   }
 
   func removedTracks() async throws -> [TitleTrack] {
-    do {
-      let request = FetchRequest(.get, client.url("\(route)/removed-tracks"), headers: client.headers(world))
-      let answer = try await client.sendRetrying(request, "the removed tracks", world: world)
-      return APIList<RemovedTrack>(response: answer).items.compactMap { TitleTrack(type: $0.type, name: $0.track) }
-    } catch let failure as CommandFailure where failure.problem == "not-found" {
-      // A node of an earlier release keeps no removals.
-      return []
-    }
+    let request = FetchRequest(.get, client.url("\(route)/removed-tracks"), headers: client.headers(world))
+    let answer = try await client.sendRetrying(request, "the removed tracks", world: world)
+    return APIList<RemovedTrack>(response: answer).items.compactMap { TitleTrack(type: $0.type, name: $0.track) }
   }
 
   /// Whether a file beside the source is to be added. If not, the editor is told why.
@@ -87,12 +82,7 @@ struct TitleTracks {
   }
 
   func pendingChanges() async throws -> [PendingTrackChange] {
-    do {
-      return APIList(response: try await client.get("\(route)/track-changes", "the changes", world: world)).items
-    } catch let failure as CommandFailure where failure.problem == "not-found" {
-      // A node of an earlier release has no such queue.
-      return []
-    }
+    APIList(response: try await client.get("\(route)/track-changes", "the changes", world: world)).items
   }
 
   func waitUntilPublished() async throws {

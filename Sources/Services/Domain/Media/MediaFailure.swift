@@ -44,17 +44,17 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case workerDied = "worker_died"
     /// The job failed under format 1, which had no codes; the details are its reason.
     case migrated
-    /// One run of a tool reached `encoding.cpu_seconds`. Rows have it from feature level 4.
+    /// One run of a tool reached `encoding.cpu_seconds`.
     case cpuLimit = "cpu_limit"
-    /// A source that is read in place is not the one that the job began with. Rows have it from feature level 4.
+    /// A source that is read in place is not the one that the job began with.
     case sourceChanged = "source_changed"
-    /// The recipe's audio map names a channel that the source lacks. Rows have it from feature level 4.
+    /// The recipe's audio map names a channel that the source lacks.
     case audioMap = "audio_map"
-    /// The recipe names a stream to burn in that has no bitmap subtitles. Rows have it from feature level 4.
+    /// The recipe names a stream to burn in that has no bitmap subtitles.
     case burnIn = "burn_in"
-    /// A dub does not fit its title. Rows have it from feature level 4.
+    /// A dub does not fit its title.
     case dub
-    /// A published title cannot get an `avc1` ladder. Rows have it from feature level 5.
+    /// A published title cannot get an `avc1` ladder.
     case conversion
 
     /// Whether every other try would meet the same.

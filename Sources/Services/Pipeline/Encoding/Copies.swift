@@ -14,7 +14,6 @@ public protocol EncodingDirectory: MediaDirectory {
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool
   /// How many replicas that keyspace has, over all datacenters.
   var replicationFactor: Int { get }
-  var featureLevel: FeatureLevel { get }
   /// Whether the cluster is being restored, so that its tables are incomplete.
   var isRestoring: Bool { get }
   var isClockWrong: Bool { get }

@@ -54,14 +54,13 @@ final class EncodingContext {
     paths = options.paths
     sourceFolders = SourceFolders(options.sourceFolders, on: sharedFiles, diskRoot: world.disk.root)
     keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
-    trackChanges = TrackChanges(session: session, clock: world.clock, directory: directory)
+    trackChanges = TrackChanges(session: session, clock: world.clock)
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock), workers: world.workers, changes: trackChanges)
-    detectionQueue = DetectionQueue(session: self.session, directory: directory)
+    detectionQueue = DetectionQueue(session: self.session)
     store = JobStore(session: session, clock: world.clock) {
       [trackChanges, subtitles, detectionQueue] title throws(QueryFailure) in
-      if detectionQueue.isEnabled { try await detectionQueue.add(title.videoID) }
-      guard trackChanges.isEnabled else { return }
+      try await detectionQueue.add(title.videoID)
       try await trackChanges.queueAudio(of: title)
       try await subtitles.queueLateTracks(of: title)
       try await trackChanges.queueRemovals(of: title, uploaded: try await subtitles.tracks(of: title.videoID))
@@ -75,11 +74,5 @@ final class EncodingContext {
   /// The audio and subtitles that a title's encodes leave out.
   func removedTracks(of videoID: String) async throws(QueryFailure) -> [TitleTrack] {
     try await trackChanges.removedTracks(of: videoID, uploaded: try await subtitles.tracks(of: videoID))
-  }
-
-  /// - Throws: `level` unless the cluster has reached it.
-  func require(_ feature: FeatureGate, for action: String) throws(EncodingFailure) {
-    let current = directory.featureLevel
-    guard current.allows(feature) else { throw .level(feature.level.refusal(of: action, at: current)) }
   }
 }

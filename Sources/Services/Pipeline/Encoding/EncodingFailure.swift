@@ -12,8 +12,6 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case leaving
   /// No node has tools that can encode; with this node's problem, if it has one.
   case noEncoder(String?)
-  /// Nodes of the previous release may be about; with what the client is told.
-  case level(String)
   /// A dub's title has no encode.
   case notPublished
   /// The title was deleted, and would take the new encode with it.
@@ -53,7 +51,6 @@ extension EncodingFailure: ProblemConvertible {
       Problem(
         503, "no-encoder", "No node can encode",
         "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
-    case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
     case .deleted: Shelf.deleted
     case .catalogFull(let problem): problem
     case .notPublished:

@@ -22,7 +22,7 @@ public final class EncodingService: Service {
   ) async throws -> Void
 
   private static let jobName = "schedule_encodes"
-  /// Between two rounds; after one that failed (no keyspace, no quorum) longer.
+  /// Between two rounds; after one that failed longer.
   private static let roundPause = Duration.seconds(1)
   private static let failurePause = Duration.seconds(5)
   /// A node that has just started has yet to see the others and get its hints. It would assign running tasks again.
@@ -122,7 +122,7 @@ public final class EncodingService: Service {
       EncodeTable.delete(videoID), SubtitleFiles.deleteAll(of: videoID), TrackChanges.deleteDubs(of: videoID),
       TrackRemovals.deleteAll(of: videoID),
     ])
-    if context.detectionQueue.isEnabled { _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID)) }
+    _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID))
   }
 
   public var jobs: [BackgroundJob] {

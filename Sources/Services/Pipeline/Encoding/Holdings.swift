@@ -127,10 +127,7 @@ final class Holdings {
       last = look
       due = nil
     }
-    do { (look.isDone, look.isWaiting) = try await keep(among: members) } catch QueryFailure.invalid {
-      // Nobody has loaded the services' tables.
-      look.isDone = true
-    }
+    (look.isDone, look.isWaiting) = try await keep(among: members)
   }
 
   /// Decides whether a change of the members calls for a look.

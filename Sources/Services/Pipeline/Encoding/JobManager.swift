@@ -27,7 +27,7 @@ final class JobManager {
 
   /// Makes a job of a source that was uploaded to any node, or stays where it is.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
-  /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
+  /// - Throws: `noUpload` without the clip; `leaving`; `noEncoder`; `store`.
   func createJob(
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, sourceBytes: Int64 = 0,
     recipe: Recipe? = nil, priority: Int = 0
@@ -52,14 +52,11 @@ final class JobManager {
       throw .leaving
     }
     var recipe = recipe ?? defaultRecipe
-    if recipe.isQuickFirst { try context.require(.quickRenditions, for: "quick_first") }
-    if recipe.audioMap != nil { try context.require(.studioMasters, for: "audio_map") }
-    if recipe.burntInStream != nil { try context.require(.studioMasters, for: "burn_subtitles") }
     if recipe.dub != nil { try await checkDub(of: videoID) }
-    recipe.scoresOnTwoScreens = context.directory.featureLevel.allows(.twoScreenLadders)
-    recipe.has720pAlternate = context.directory.featureLevel.allows(.twoScreenLadders)
-    recipe.isParallel = context.directory.featureLevel.allows(.parallelEncodes)
-    recipe.usesLevel5Plan = context.directory.featureLevel.allows(.singleSizeRenditions)
+    recipe.scoresOnTwoScreens = true
+    recipe.has720pAlternate = true
+    recipe.isParallel = true
+    recipe.usesLevel5Plan = true
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.
@@ -81,7 +78,6 @@ final class JobManager {
 
   /// A dub may wait for an encode that is under way.
   private func checkDub(of videoID: String) async throws(EncodingFailure) {
-    try context.require(.lateTracks, for: "dub")
     do throws(QueryFailure) {
       let open = try await store.allOpenJobs(isExact: false)
       if open?.contains(where: { $0.videoID == videoID && $0.recipe.dub == nil }) != false { return }

@@ -1,4 +1,4 @@
-// A job as its rows have it. The table of an earlier release lacks some columns.
+// A job as its rows have it.
 
 import Base
 import Media
@@ -16,7 +16,7 @@ extension JobRecord {
       id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
       createdAt: try row.required("created_at"), tasks: earlier ?? [TaskRecord(id: TaskID(job: id, number: 0))],
-      source: try StoredSource(row), sourceBytes: try? row.optional("source_bytes"),
+      source: try StoredSource(row), sourceBytes: try row.optional("source_bytes"),
       recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
       priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
       givenUp: try row.optional("given_up"))
@@ -31,7 +31,7 @@ extension JobRecord {
       var stage = tasks[number].stage
       // Only a task that waits for all others can add more.
       if number == tasks.count - 1 {
-        let text: String? = try? row.optional("next_tasks")
+        let text: String? = try row.optional("next_tasks")
         let chunks: Int = try row.optional("chunks") ?? 0
         guard let next = text.map(NextTasks.init) ?? NextTasks(chunks: chunks) else {
           throw .invalid("job \(id) has tasks that this release does not know")
@@ -47,10 +47,10 @@ extension JobRecord {
 extension StoredSource {
   /// nil for an upload.
   fileprivate init?(_ row: ResultRow) throws(QueryFailure) {
-    let version: String? = try? row.optional("source_version")
+    let version: String? = try row.optional("source_version")
     if let key: String = try row.optional("source_key") {
       self.init(location: .bucket(key), version: version)
-    } else if let path: String = try? row.optional("source_path") {
+    } else if let path: String = try row.optional("source_path") {
       self.init(location: .folder(path), version: version)
     } else {
       return nil
@@ -66,7 +66,7 @@ extension TaskRecord {
       progressPercent: min(max(0, try row.optional("progress_percent") ?? 0), 100), failure: try MediaFailure(row),
       quality: try row.optional("quality"), result: PublishedFile(name: result ?? ""),
       frames: try row.optional("frames"), beganAt: try row.optional("began_at"),
-      cpuMilliseconds: try? row.optional("cpu_ms"))
+      cpuMilliseconds: try row.optional("cpu_ms"))
   }
 }
 

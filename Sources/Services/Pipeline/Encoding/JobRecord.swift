@@ -82,9 +82,9 @@ struct TaskRecord: Hashable, Sendable {
   var result: PublishedFile?
   /// The title's, in the tasks of the analysis that know them.
   var frames: Int?
-  /// Its last attempt's start, in milliseconds since the Unix epoch. Below feature level 4 only the first task has it.
+  /// Its last attempt's start, in milliseconds since the Unix epoch.
   var beganAt: Int64?
-  /// What the tools of its last attempt have used. Jobs below feature level 4 lack it.
+  /// What the tools of its last attempt have used.
   var cpuMilliseconds: Int64?
 
   /// `failure` for people.
@@ -109,7 +109,7 @@ public struct JobRecord: Hashable, Sendable {
   var tasks: [TaskRecord]
   /// Nil for an upload. Otherwise no node has the source, and `uploadID` is the job's own ID.
   var source: StoredSource?
-  /// Jobs below feature level 4 lack it.
+  /// Old jobs lack it.
   var sourceBytes: Int64?
   var recipe = Recipe()
   /// The higher job's tasks are given out first.

@@ -95,7 +95,7 @@ struct JobRoutes {
         answers: [
           (202, "The new job."), (400, "The request is malformed. The upload is removed."),
           (404, "No live node has this upload, or a dub's title has no encode."),
-          (409, "A field needs a higher feature level, or the rating is milder than that of the published video."),
+          (409, "The rating is milder than that of the published video."),
           (503, "The schema is not loaded, too few nodes are up, no node has fit tools, or the bucket failed."),
         ],
         result: .response(EncodeJob.self)

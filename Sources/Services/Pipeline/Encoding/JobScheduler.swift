@@ -100,12 +100,7 @@ final class JobScheduler {
   /// Fails a task, and its job with it. An upload that is not at fault is kept for a day, for another job.
   func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
     context.logger.warning("encode task failed", ["task": task.description, "reason": "\(failure)"])
-    var recorded = failure
-    // A node of an earlier release could not read the job any more.
-    if failure.code == .cpuLimit, !context.directory.featureLevel.allows(.cpuLimitFailures) {
-      recorded.code = .unsupported
-    }
-    try await store.fail(task, recorded)
+    try await store.fail(task, failure)
     guard failure.code.rulesOutSource else { return }
     if let job = try await store.job(task.job) { await uploads.remove(usedBy: job) }
   }

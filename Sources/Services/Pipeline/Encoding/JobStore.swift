@@ -88,22 +88,17 @@ final class JobStore {
 
   /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
-    // Below feature level 4 these are null, and the table may lack their columns.
-    let optional: [(column: String, value: CQLValue?)] = [
-      ("source_path", job.source?.path.map { .text($0) }), ("source_version", job.source?.version.map { .text($0) }),
-      ("source_bytes", job.sourceBytes.map { .bigint($0) }),
-    ]
-    let newer = optional.compactMap(\.value)
-    let columns = optional.filter { $0.value != nil }.map { ", \($0.column)" }.joined()
     for task in job.tasks {
       try await insert(
         "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
-          + " source_key, recipe, priority\(columns)) VALUES (?\(String(repeating: ", ?", count: 10 + newer.count)))",
+          + " source_key, recipe, priority, source_path, source_version, source_bytes)"
+          + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         [
           .uuid(job.id), .text(job.videoID), .text(job.title), .uuid(job.uploadID), .text(job.uploadNode),
           .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.source?.key),
-          .text(job.recipe.json.text), .int(job.priority),
-        ] + newer, at: job.createdAt)
+          .text(job.recipe.json.text), .int(job.priority), .text(job.source?.path), .text(job.source?.version),
+          .int(job.sourceBytes),
+        ], at: job.createdAt)
     }
     // Dated now, since a trim could hide an older row. A job that is already over is simply closed again.
     try await reopen(job)
@@ -300,7 +295,6 @@ final class JobStore {
     _ = try await session.execute([own], timestampMicroseconds: Int64(Self.doneRank + attempt))
   }
 
-  /// Needs feature level 4.
   /// - Parameter beganAt: in milliseconds since the Unix epoch.
   func record(cpuSeconds: Double, beganAt: Int64, of task: TaskID) async throws(QueryFailure) {
     try await update(task, "cpu_ms = ?, began_at = ?", [.bigint(Int64(cpuSeconds * 1000)), .timestamp(beganAt)])
@@ -439,16 +433,8 @@ final class JobStore {
   /// A page of all published titles.
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
-    func page(_ columns: EncodeTable.Columns) async throws(QueryFailure) -> [EncodeRow] {
-      let page = EncodeTable.page(columns, after: last, limit: Self.pageTitles)
-      return try page.decode(await read(page.statement.text, page.statement.values, isExact: isExact))
-    }
-    // The table of an older release has no reports, and its titles have to move all the same.
-    let rows: [EncodeRow]
-    do { rows = try await page(.files) } catch {
-      guard case .invalid = error, !isExact else { throw error }
-      rows = try await page(.filesWithoutReport)
-    }
+    let page = EncodeTable.page(.files, after: last, limit: Self.pageTitles)
+    let rows = try page.decode(await read(page.statement.text, page.statement.values, isExact: isExact))
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
       let playlists = [try row.dashPath, try row.hlsPath, try row.trickPlayPath]
@@ -461,9 +447,7 @@ final class JobStore {
 
   /// Goes through all encodes that have files: those that wait for an editor, and those that are published.
   func eachTitle(isExact: Bool, _ visit: (PlacedTitle) async throws -> Void) async throws {
-    do { try await eachHeldTitle(isExact: isExact, visit) } catch QueryFailure.invalid where !isExact {
-      // Tables of an older release hold nothing back, and have titles all the same.
-    }
+    try await eachHeldTitle(isExact: isExact, visit)
     var page: [PlacedTitle] = []
     repeat {
       page = try await titles(after: page.last?.videoID, isExact: isExact)

@@ -46,13 +46,11 @@ struct SourceResolver {
     }
     guard let status else { throw value.refused("Check the key: the bucket has no object \(key).") }
     try check(size: status.sizeBytes, of: value)
-    let version = context.directory.featureLevel.allows(.sharedSources) ? status.entityTag : nil
-    return (StoredSource(location: .bucket(key), version: version), status.sizeBytes)
+    return (StoredSource(location: .bucket(key), version: status.entityTag), status.sizeBytes)
   }
 
   private func file(_ value: RequestValue) async throws -> Found {
     let path = try value.text(maxBytes: 1024)
-    try context.require(.sharedSources, for: "source_path")
     let file: SharedFile
     do { file = try await context.sourceFolders.find(path).file } catch {
       throw value.refused("\(path) \(error.reason).")

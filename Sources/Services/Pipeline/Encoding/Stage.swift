@@ -4,7 +4,7 @@
 // has no task of its own is done by the task that needs its result. So there are three layouts:
 //
 // - One chunk: the first task does everything.
-// - A few chunks, or a job below feature level 4: analysis, pilot, first pass, plan, second pass and assembly.
+// - A few chunks: analysis, pilot, first pass, plan, second pass and assembly.
 // - A long title: every kind below.
 
 import Media
@@ -32,7 +32,7 @@ struct Stage: Hashable, Sendable {
     case subtitles
     /// Only for a source that cannot be sought: a lossless copy of each chunk.
     case split
-    /// From feature level 5: encodes a few shots, from which the chunks learn.
+    /// Encodes a few shots, from which the chunks learn.
     case pilot
     /// For each chunk: one encode of each shot in each size.
     case firstPass = "first_pass"

@@ -11,7 +11,7 @@ struct StoredSource: Hashable, Sendable {
   }
 
   var location: Location
-  /// When the job was created: the object's ETag, or the file's size and modification time. Nil below feature level 4.
+  /// When the job was created: the object's ETag, or the file's size and modification time. Old jobs lack it.
   var version: String?
 
   var key: String? { if case .bucket(let key) = location { key } else { nil } }

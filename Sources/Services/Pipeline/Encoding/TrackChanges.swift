@@ -32,18 +32,13 @@ final class TrackChanges {
   private let session: AvailableSession
   private let exactSession: Session
   private let trimmer: QueueTrimmer
-  private let directory: any EncodingDirectory
 
-  init(session: Session, clock: any Clock, directory: any EncodingDirectory) {
+  init(session: Session, clock: any Clock) {
     self.session = AvailableSession(session: session, clock: clock)
     exactSession = session
     trimmer = QueueTrimmer(
       table: "marquee.track_changes", partition: "queue = 0", order: .text("video_id"), session: self.session)
-    self.directory = directory
   }
-
-  /// Below that level, the node that would publish a change may not know how.
-  var isEnabled: Bool { directory.featureLevel.allows(.lateTracks) }
 
   // MARK: The queue
 
@@ -53,7 +48,7 @@ final class TrackChanges {
   {
     let now = session.nextTimestamp()
     _ = try await session.execute(content, timestampMicroseconds: now)
-    if isEnabled { try await queue(track, of: videoID, contentAt: isRemoval ? nil : now) }
+    try await queue(track, of: videoID, contentAt: isRemoval ? nil : now)
   }
 
   func queue(_ track: TitleTrack, of videoID: String, contentAt: Int64?) async throws(QueryFailure) {
@@ -135,7 +130,6 @@ final class TrackChanges {
   func removedTracks(of videoID: String, uploaded: [SubtitleTrack]) async throws(QueryFailure) -> [TitleTrack] {
     var tracks = try await removals.recorded(of: videoID)
     tracks.removeAll(where: uploaded.map(TitleTrack.subtitles).contains)
-    guard isEnabled else { return tracks }
     for row in try await session.execute("SELECT track, dub FROM marquee.dubs WHERE video_id = ?", [.text(videoID)]) {
       guard let track = TitleTrack(type: "audio", name: try row.required("track")) else { continue }
       tracks.removeAll { $0 == track }
@@ -205,9 +199,7 @@ final class TrackChanges {
   /// Writes just after the row that was read, so that an encode that was published meanwhile wins. If two nodes update
   /// one row, the one that has seen more changes wins. A conversion counts none, and so loses against any change.
   func update(_ row: EncodeRow, with statement: SimpleStatement, changeCount: Int) async throws(QueryFailure) {
-    // The previous release leaves no microsecond free for conversions, and all nodes must count alike.
-    let reserved = directory.featureLevel.allows(.singleSizeRenditions) ? 1 : 0
-    let timestamp = (try row.writtenAtMicroseconds ?? 0) + Int64(reserved + changeCount)
+    let timestamp = (try row.writtenAtMicroseconds ?? 0) + Int64(1 + changeCount)
     _ = try await session.execute(statement, timestampMicroseconds: timestamp)
   }
 

@@ -16,15 +16,8 @@ struct TrackRemovals {
 
   /// All recorded tracks, also those that an upload replaces.
   func recorded(of videoID: String) async throws(QueryFailure) -> [TitleTrack] {
-    let rows: Rows
-    do {
-      rows = try await session.execute(
-        "SELECT type, track FROM marquee.removed_tracks WHERE video_id = ?", [.text(videoID)])
-    } catch {
-      // The table appears some seconds after the first upgraded node has started.
-      guard error.saysSchemaIsMissing else { throw error }
-      return []
-    }
+    let rows = try await session.execute(
+      "SELECT type, track FROM marquee.removed_tracks WHERE video_id = ?", [.text(videoID)])
     return try rows.map { row throws(QueryFailure) in
       TitleTrack(type: try row.required("type"), name: try row.required("track"))
     }.compactMap(\.self)

@@ -73,13 +73,12 @@ struct TrackRoutes {
         summary: "Removes an audio track, such as de or en.commentary, from a published title.",
         answers: [
           (204, "The change is queued, if the title has that track. Later encodes leave it out."), invalid,
-          (409, "It needs feature level 4, or the title has too many removed tracks."), noStore,
+          (409, "The title has too many removed tracks."), noStore,
         ]
       ) { request in
         guard let name = AudioTrackName(name: request.parameters["track"] ?? "") else {
           throw Problem.badRequest("A track name is \(AudioTrackName.rule).")
         }
-        try context.require(.lateTracks, for: "Removing audio")
         try await context.trackChanges.removeAudio(name, of: try Self.videoID(in: request))
         return WebResponse(204)
       },
@@ -90,7 +89,7 @@ struct TrackRoutes {
         result: .response(APIList<PendingTrackChange>.self)
       ) { request in
         let id = try Self.videoID(in: request)
-        let pending = context.trackChanges.isEnabled ? try await context.trackChanges.pending(of: id) : []
+        let pending = try await context.trackChanges.pending(of: id)
         return WebResponse(
           APIList(
             pending.map {

@@ -41,7 +41,7 @@ final class TrackUpdater {
   }
 
   func round() async throws {
-    guard changes.isEnabled, !context.directory.isRestoring,
+    guard !context.directory.isRestoring,
       context.directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: 0))
     else { return }
     for _ in 0..<Self.titlesPerRound {

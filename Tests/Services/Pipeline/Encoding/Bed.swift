@@ -160,7 +160,6 @@ final class Members: EncodingDirectory {
   let isClockWrong = false
   var nodes: [MediaNode]
   var replicationFactor = 2
-  var featureLevel = FeatureLevel.newest
   init(_ nodes: [MediaNode]) { self.nodes = nodes }
   func members() -> [MediaNode] { nodes }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { true }

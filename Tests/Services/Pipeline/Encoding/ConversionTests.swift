@@ -55,8 +55,6 @@ import Web
     let first = try #require(try convert("film"))
     let second = try #require(try convert("film"))
     #expect(second.id == first.id && second.recipe.protection == .cbcs && second.source?.location == .published)
-    bed.members.featureLevel = .four
-    #expect(throws: EncodingFailure.self) { try convert("film") }
   }
 
   /// At equal timestamps the greater name would win.

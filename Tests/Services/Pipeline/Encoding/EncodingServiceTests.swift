@@ -49,19 +49,16 @@ import World
     #expect(bed.store.rows("SELECT * FROM marquee.encode_assignments").isEmpty)
   }
 
-  @Test(
-    arguments: [ProcessStatus.exited(code: 255), .exited(code: 123), .signalled(signal: 9)],
-    [FeatureLevel.three, .four])
-  func theCPULimitIsNamedAndNotTriedAgain(status: ProcessStatus, level: FeatureLevel) throws {
+  @Test(arguments: [ProcessStatus.exited(code: 255), .exited(code: 123), .signalled(signal: 9)])
+  func theCPULimitIsNamedAndNotTriedAgain(status: ProcessStatus) throws {
     let bed = Bed(cpuSeconds: 4)
-    bed.members.featureLevel = level
     bed.seams.toolCPUTime = .seconds(4)
     bed.seams.tools = { _, _ in ([], [], status) }
     let id = try start(bed)
     bed.pass(60)
     let task = try task(bed, id)
     #expect(task.state == .failed && task.reason?.contains("more than encoding.cpu_seconds (4)") == true)
-    #expect(task.failure?.code == (level == .four ? .cpuLimit : .unsupported))
+    #expect(task.failure?.code == .cpuLimit)
     #expect(bed.seams.commands.count == 1 && bed.seams.files.count == 1)
   }
 

@@ -61,8 +61,7 @@ extension MemoryDisk {
   /// Paths that others were sent, by node.
   private var sent: Set<String> { Set(bed.seams.requests.filter { $0.method == .put }.map(\.url)) }
 
-  @Test(arguments: [false, true]) func aNodeThatLeavesGivesItsTitlesToOthersFirst(isTableOld: Bool) throws {
-    if isTableOld { #expect(bed.store.error("ALTER TABLE marquee.encodes DROP report") == "") }
+  @Test func aNodeThatLeavesGivesItsTitlesToOthersFirst() throws {
     try publish(["a", "b"])
     bed.start()
     bed.pass(2)

@@ -16,11 +16,10 @@ private final class LongJob {
   let id: UUID
   var store: JobStore { bed.service.context.store }
 
-  init(level: FeatureLevel = .newest, on bed: Bed = Bed()) throws {
+  init(on bed: Bed = Bed()) throws {
     self.bed = bed
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
-    bed.members.featureLevel = level
     id = bed.newID
     _ = try bed.run { [self] in
       try await bed.service.manager.createJob(id, videoID: "film", title: nil, uploadID: upload)
@@ -84,11 +83,6 @@ private final class LongJob {
       percents.append(try job.read().progress)
     }
     #expect(percents == percents.sorted() && percents[0] == 6 && (98..<100).contains(percents[8]))
-  }
-
-  @Test func aJobBelowLevel4HasOnlyWhatTheLastReleaseReads() throws {
-    let job = try LongJob(level: .three).read()
-    #expect(!job.recipe.isParallel && job.sourceBytes == nil)
   }
 
   @Test func aRetryKeepsFinishedTasksAndMayFailAgain() throws {

@@ -75,12 +75,6 @@ extension Bed {
     let again = try bed.encode(quickFirst)
     #expect(again.status == 202 && again.json?["quick_job_id"] == nil)
   }
-
-  @Test func itWaitsForItsFeatureLevel() throws {
-    bed.members.featureLevel = .initial
-    #expect(try bed.encode(quickFirst).problem == "level")
-    #expect(try bed.encode().status == 202)
-  }
 }
 
 @Suite struct UnfitToolsTests {

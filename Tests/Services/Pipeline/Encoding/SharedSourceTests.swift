@@ -47,11 +47,6 @@ import World
     #expect(bed.store.rows("SELECT job_id FROM marquee.encode_jobs").isEmpty)
   }
 
-  @Test func itWaitsForItsFeatureLevel() throws {
-    bed.members.featureLevel = .three
-    #expect(try create().problem == "level")
-  }
-
   @Test func anotherNodeReadsItInPlaceWhenTheFirstIsGone() throws {
     let made = try create()
     #expect(made.json?["source_path"] == "/masters/film.mov")

@@ -113,12 +113,4 @@ import Titles
     try bed.run { try await bed.service.removeEncode(of: "film") }
     #expect(try removed().isEmpty)
   }
-
-  @Test func nothingIsQueuedBelowFeatureLevel4() throws {
-    try addDub()
-    for change in try pending() { try bed.run { try await changes.finish(change) } }
-    bed.members.featureLevel = .three
-    try publish("first.mpd")
-    #expect(try pending().isEmpty)
-  }
 }

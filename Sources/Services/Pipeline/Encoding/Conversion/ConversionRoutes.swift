@@ -30,7 +30,7 @@ struct ConversionRoutes {
         answers: [
           (202, "The new job, or the one that is already converting the title."),
           (204, "The title already has an avc1 ladder."), (400, "The video ID is invalid."),
-          (404, "The title has no published encode."), (409, "It needs feature level 5, or the title was deleted."),
+          (404, "The title has no published encode."), (409, "The title was deleted."),
           (503, "Too few nodes are up, or no node has fit tools."),
         ], result: .response(EncodeJob.self)
       ) { request in
@@ -46,7 +46,6 @@ struct ConversionRoutes {
 
   /// Nil if there is nothing to convert.
   func job(_ id: UUID, converting videoID: String) async throws -> JobRecord? {
-    try context.require(.singleSizeRenditions, for: "Converting a title")
     guard let row = try await context.session.read(EncodeTable.read(.details, of: videoID)) else {
       throw Problem(
         404, "no-title", "No such title", "Use the ID of a film or an episode that has a published encode.")

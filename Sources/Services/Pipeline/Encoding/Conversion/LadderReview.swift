@@ -57,7 +57,6 @@ final class LadderReview {
     if others > 0 { text += " and \(others) more" }
     if running != nil { text += " (a new count is still running)" }
     var remedy = "run marquee convert --all, which needs no masters"
-    if !context.directory.featureLevel.allows(.singleSizeRenditions) { remedy = "finish the upgrade, then " + remedy }
     if others > 0 { remedy += "; with --dry-run it lists them all" }
     return [ServiceFinding("video", text, remedy: remedy)]
   }

@@ -34,7 +34,7 @@ final class DetectionJob {
   func run(_ round: JobRound, isWorker: Bool) async throws {
     let ownsQueue = round.owns(Int32(0))
     guard isWorker || ownsQueue else { return }
-    guard context.detectionQueue.isEnabled, context.shelf.isWhole, !context.directory.isRestoring else { return }
+    guard context.shelf.isWhole, !context.directory.isRestoring else { return }
     let page = try await context.detectionQueue.page(after: cursor)
     cursor = page.count < DetectionQueue.pageSize ? "" : page[page.count - 1].videoID
     if ownsQueue { try await dropFilms(in: page) }

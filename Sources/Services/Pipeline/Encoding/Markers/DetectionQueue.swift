@@ -17,17 +17,13 @@ final class DetectionQueue {
 
   private let session: AvailableSession
   private let trimmer: QueueTrimmer
-  private let directory: any EncodingDirectory
 
-  init(session: AvailableSession, directory: any EncodingDirectory) {
+  init(session: AvailableSession) {
     self.session = session
     trimmer = QueueTrimmer(
       table: "marquee.marker_queue", partition: "queue = 0", order: .text("video_id"), session: session,
       trimsOwnStore: true)
-    self.directory = directory
   }
-
-  var isEnabled: Bool { directory.featureLevel.allows(.markerDetection) }
 
   func add(_ videoID: String) async throws(QueryFailure) {
     let now = session.nextTimestamp()

@@ -15,7 +15,6 @@ struct MarkerRoutes {
 
   var routes: [Route] {
     let refusals = [(404, "There is no such title."), (503, "Too few nodes are up, or the catalogue is loading.")]
-    let tooEarly = (409, "It needs feature level 5.")
     return [
       Route(
         .get, Self.path, access: .content, operation: "markers",
@@ -32,7 +31,7 @@ struct MarkerRoutes {
       Route(
         .post, "/api/v1/catalog/{video_id}/marker-detection", access: .content, operation: "detectMarkers",
         summary: "Queues an episode, or all of a series, for the detection of intros and credits. Safe to retry.",
-        answers: [(204, "The episodes are queued."), (400, "It has no encoded episode."), tooEarly] + refusals
+        answers: [(204, "The episodes are queued."), (400, "It has no encoded episode.")] + refusals
       ) { request in
         try await queue(videoIDs(request))
         return WebResponse(204)
@@ -41,7 +40,7 @@ struct MarkerRoutes {
         .put, Self.path + "/{kind}", access: .content, operation: "decideMarker",
         summary: "Accepts or dismisses the intro or the credits that were detected in an episode.",
         body: .request(MarkerDecision.self),
-        answers: [(204, "The decision is saved."), (400, "No such marker was detected."), tooEarly] + refusals
+        answers: [(204, "The decision is saved."), (400, "No such marker was detected.")] + refusals
       ) { request in
         try await decide(MarkerDecision(request: request.json), request)
         return WebResponse(204)
@@ -66,12 +65,8 @@ struct MarkerRoutes {
 
   private func list(_ ids: [String]) async throws -> [VideoMarkers] {
     let encodes = try await context.session.read(ids.map { EncodeTable.read(.markers, of: $0) })
-    var queued = ids.map { _ in false }
-    var detections = ids.map { _ in Detection() }
-    if context.detectionQueue.isEnabled {
-      queued = try await context.session.read(ids.map(DetectionQueue.contains))
-      detections = try await context.session.read(ids.map(DetectionStore.read))
-    }
+    let queued = try await context.session.read(ids.map(DetectionQueue.contains))
+    let detections = try await context.session.read(ids.map(DetectionStore.read))
     return try ids.enumerated().map { index, id in
       let title = context.shelf[context.shelf.series(of: id) ?? id]?.card?.title
       let episode = title?.episode(id)
@@ -87,7 +82,6 @@ struct MarkerRoutes {
   }
 
   private func queue(_ ids: [String]) async throws {
-    try context.require(.markerDetection, for: "Detecting intros")
     guard ids.contains(where: { context.shelf.series(of: $0) != nil }) else {
       throw Problem.badRequest(
         "Detection compares a season's episodes. Name a series that has encoded episodes. \(Self.delay)")
@@ -96,7 +90,6 @@ struct MarkerRoutes {
   }
 
   private func decide(_ decision: MarkerDecision, _ request: WebRequest) async throws {
-    try context.require(.markerDetection, for: "Deciding on a marker")
     let id = try slot(request).id
     guard let kind = Section.Kind(rawValue: request.parameters["kind"] ?? "") else {
       throw Problem.badRequest("The kind must be intro or credits.")
