@@ -70,9 +70,7 @@ extension Command {
           + "Without --publish, an unknown ID becomes a draft, unless the cluster and its public URL are on loopback."
       ) { arguments in
         guard arguments.has("--dry-run") else { return try EncodeCommand(arguments).run() }
-        var recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
-        recipe.isParallel = true
-        recipe.usesLevel5Plan = true
+        let recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
         return try EncodeDryRun(input: arguments.words[0], recipe: recipe).result
       },
       .remote(

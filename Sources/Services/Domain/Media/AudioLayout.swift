@@ -17,10 +17,8 @@ public struct AudioLayout: Sendable {
     streams = source.audio
     if let map = recipe.audioMap {
       try follow(map)
-    } else if recipe.usesLevel4Plan {
-      for run in runs { add(run) }
     } else {
-      programmes = streams
+      for run in runs { add(run) }
     }
     if let name = recipe.dub { keepOne(as: name) }
   }

@@ -87,7 +87,7 @@ extension EncodePlan {
   private func framesGraph(_ frames: Range<Int>, from seek: Timeline.Seek?, thumbnail: String?) -> String {
     var graph = sourceFilters(from: seek)
     if let high = ladders.first(where: { $0.hdr != nil }) {
-      let hasOtherPrimaries = recipe.usesLevel4Plan && source.video.colour.primaries != "bt2020"
+      let hasOtherPrimaries = source.video.colour.primaries != "bt2020"
       let toBT2020 =
         hasOtherPrimaries ? "zscale=p=bt2020:m=bt2020nc:r=tv" : "scale=out_color_matrix=bt2020nc:out_range=tv"
       let filters = [toBT2020, "format=\(high.pixelFormat)"] + gridFilters(frames, from: seek)
@@ -191,7 +191,7 @@ extension EncodePlan {
     return [
       "scale=w='if(lt(\(wider),0.97),2*ceil(\(width / 2)*\(wider)),\(width))'"
         + ":h='if(gt(\(wider),1.03),2*ceil(\(height / 2)/\(wider)),\(height))':eval=frame:interl=-1"
-        + source.video.colour.scalingOptions(keepsMatrix: timeline.isTelecined && recipe.usesLevel5Plan),
+        + source.video.colour.scalingOptions(keepsMatrix: timeline.isTelecined),
       "pad=\(width):\(height):-1:-1:eval=frame",
     ]
   }
@@ -199,7 +199,7 @@ extension EncodePlan {
   /// The first frame's size. A quick encode is scaled down at once, so that the later filters have fewer pixels, unless
   /// they need the source's fields.
   private var fittedSize: PixelSize {
-    if recipe.isQuick, recipe.usesLevel4Plan, fieldFilters(from: nil).isEmpty { return rungs[0].size }
+    if recipe.isQuick, fieldFilters(from: nil).isEmpty { return rungs[0].size }
     let width = source.video.storedSize.width & ~1
     let height = source.video.storedSize.height & ~1
     return source.video.rotation % 180 == 0 ? PixelSize(width, height) : PixelSize(height, width)
@@ -210,10 +210,8 @@ extension EncodePlan {
     let all = "bwdif=mode=\(rateFactor > 1 ? "send_field" : "send_frame")"
     let flagged = all + ":deint=interlaced"
     // As in `Survey`, only luma is compared: chroma may mix both fields.
-    let match = recipe.usesLevel5Plan ? "fieldmatch=mchroma=0" : "fieldmatch"
-    let decimate = recipe.usesLevel5Plan ? "decimate=chroma=0" : "decimate"
     // `decimate` tells its end too early, which would cost the last frame.
-    let film = [match, flagged, decimate, "tpad=stop=5:stop_mode=clone"]
+    let film = ["fieldmatch=mchroma=0", flagged, "decimate=chroma=0", "tpad=stop=5:stop_mode=clone"]
     let alignment = seek?.cycleStart.map { ["trim=start_pts=\($0)"] } ?? []
     if timeline.isTelecined { return ["fps=\(FrameRate.television)"] + alignment + film }
     if source.isBroadcast { return [flagged] }

@@ -63,7 +63,7 @@ public struct EncodePlan: Sendable {
     let layout = try AudioLayout(source, recipe)
     try source.checkBurnIn(recipe)
     let rate = timeline.rate
-    let isFullEncode = recipe.usesLevel4Plan && !recipe.isQuick
+    let isFullEncode = !recipe.isQuick
     let keepsFields =
       isFullEncode && source.video.isInterlaced && !timeline.isTelecined && !timeline.isThinned && rate.double <= 30
     let hasDamagedRPU = survey.complaint?.contains("RPU") == true
@@ -80,7 +80,7 @@ public struct EncodePlan: Sendable {
     timescale = rate.numerator * scale * Int64(rungs[0].rateFactor)
     frameTicks = rate.denominator * scale * Int64(rungs[0].rateFactor)
     let preferred = layout.programmes.preferred
-    for programme in layout.programmes where programme == preferred || !(recipe.isQuick && recipe.isParallel) {
+    for programme in layout.programmes where programme == preferred || !recipe.isQuick {
       add(programme)
     }
     if let track = audio.firstIndex(where: { $0.source == preferred }) { audio[track].isDefault = true }
@@ -93,7 +93,7 @@ public struct EncodePlan: Sendable {
   /// Every player has stereo AAC; the others stand beside it.
   private mutating func add(_ sound: AudioSource) {
     audio.append(AudioPlan(source: sound, format: .stereo))
-    guard sound.channels > 2, !(recipe.isQuick && recipe.isParallel) else { return }
+    guard sound.channels > 2, !recipe.isQuick else { return }
     audio.append(AudioPlan(source: sound, format: .surround))
     let times = times(ofStream: sound.index)
     let fits = abs(times.start - timeline.origin) <= 20_000 && times.end - times.start >= timeline.length - 100_000
@@ -106,7 +106,7 @@ public struct EncodePlan: Sendable {
         + " passthrough requires continuous 48 kHz audio that spans the video"
       remarks.append(Remark(.leftOut, .look, text))
     }
-    if recipe.usesLevel4Plan { audio.append(AudioPlan(source: sound, format: .eac3)) }
+    audio.append(AudioPlan(source: sound, format: .eac3))
   }
 
   /// Uncompressed frames for each frame of the title.
@@ -120,29 +120,22 @@ public struct EncodePlan: Sendable {
     ladders.flatMap { coding in
       rungs.enumerated().flatMap { number, rung in
         let own = Rendition(coding: coding, rung: rung)
-        let sizes = twinSizes(coding)
+        let sizes = twinSizes
         guard sizes.indices.contains(number - 1) else { return [own] }
         return [Rendition(coding: coding, rung: rungs[sizes[number - 1]], twinOf: rung), own]
       }
     }
   }
 
-  /// How many of a ladder's rungs may have a twin. Its score is compared with its rung's, so both must be from one
-  /// screen and frame rate. A title of one segment gives a player no time to change renditions.
-  public func twins(_ coding: Coding) -> Int {
-    if recipe.usesLevel5Plan {
-      let isComparable = recipe.profile == .perShot && !topHasOwnScreen && rateFactor == 1
-      return isComparable && expectedFrames > shotFrames.upperBound ? min(2, rungs.count - 1) : 0
-    }
-    let isWorthIt = Ladder.box(of: rungs[0].size) >= 720 && Double(expectedFrames) >= 10 * timeline.rate.double
-    return mixesSizes(coding) && isWorthIt && !topHasOwnScreen ? 2 : 0
-  }
-
-  /// For each twin, the rung whose size it has. The second stays within 720p, which is the smallest plan's limit:
-  /// without a twin, that plan's lower rungs are worse than one CRF at 720p.
-  public func twinSizes(_ coding: Coding) -> [Int] {
-    guard twins(coding) > 0 else { return [] }
-    return Array([0, recipe.has720pAlternate && Ladder.box(of: rungs[1].size) == 720 ? 1 : 0].prefix(twins(coding)))
+  /// For each twin of a ladder, the rung whose size it has. The second stays within 720p, which is the smallest plan's
+  /// limit: without a twin, that plan's lower rungs are worse than one CRF at 720p.
+  ///
+  /// A twin's score is compared with its rung's, so both must be from one screen and frame rate. A title of one segment
+  /// gives a player no time to change renditions.
+  public var twinSizes: [Int] {
+    let isComparable = recipe.profile == .perShot && !topHasOwnScreen && rateFactor == 1
+    guard isComparable, expectedFrames > shotFrames.upperBound, rungs.count > 1 else { return [] }
+    return Array([0, Ladder.box(of: rungs[1].size) == 720 ? 1 : 0].prefix(rungs.count - 1))
   }
 
   /// How long a shot is, which is a closed GOP and a segment. A shorter one is not worth a key frame; a longer one

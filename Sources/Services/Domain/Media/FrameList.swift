@@ -37,12 +37,11 @@ public struct FrameList: Sendable {
 
   /// The run that lists the last known frames again, and at most so many more.
   public func command(
-    _ tools: MediaTools, input: String, of source: SourceInfo, in span: SourceSpan, addingFrames count: Int,
-    for recipe: Recipe = Recipe()
+    _ tools: MediaTools, input: String, of source: SourceInfo, in span: SourceSpan, addingFrames count: Int
   ) -> ProcessCommand {
     let survey = Survey(source)
     let known = times.suffix(Self.overlapFrames)
-    let outputs = ["-frames:v", "\(known.count + count)"] + survey.picture(for: recipe, until: span.to)
+    let outputs = ["-frames:v", "\(known.count + count)"] + survey.picture(until: span.to)
     // A little before the frame: a container rounds its times.
     return survey.command(tools, input, outputs, from: known.first.map { $0 - 1000 } ?? span.from)
   }

@@ -27,7 +27,7 @@ public struct Inspection: Sendable {
   }
 
   /// The number of the video track that it looks at.
-  public var rendition: Int { plan.rungs.count + plan.twins(plan.ladders[0]) - 1 }
+  public var rendition: Int { plan.rungs.count + plan.twinSizes.count - 1 }
 
   /// The run whose lines `take` reads.
   /// - Parameter input: the absolute path of its track.

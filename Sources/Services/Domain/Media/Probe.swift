@@ -143,7 +143,7 @@ public enum Probe {
     guard !source.isPackage else { return nil }
     // Reading captions decodes the whole video once more, which a quick encode cannot afford.
     let mayHaveCaptions = ["h264", "hevc", "mpeg2video"].contains(source.video.codec) && !recipe.isQuick
-    guard source.video.colour.highRange == .hdr10 || recipe.usesLevel4Plan && mayHaveCaptions else { return nil }
+    guard source.video.colour.highRange == .hdr10 || mayHaveCaptions else { return nil }
     let words = ["-select_streams", "\(source.video.index)", "-read_intervals", "%+#8", "-of", "json"]
     return tools.command(
       [tools.ffprobePath, "-v", "error", "-show_entries", "frame_side_data=side_data_type," + light] + words

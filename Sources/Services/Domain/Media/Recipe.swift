@@ -41,33 +41,20 @@ public struct Recipe: Hashable, Sendable {
   public var loudnessLUFS = -23
   /// Whether another job publishes `quick` first.
   public var isQuickFirst = false
-  /// Whether the renditions up to 1080p of a larger source are scored at 1080p. Jobs of feature level 2 lack it.
-  public var scoresOnTwoScreens = false
-  /// Whether a source above 720p has an alternate rendition within 720p. Jobs of feature level 2 lack it.
-  public var has720pAlternate = false
-  /// Whether a long title's analysis and tracks are tasks of their own. Jobs below feature level 4 lack it.
-  public var isParallel = false
-  /// Whether every rendition has one frame size, AV1 has 10 bits, and the search begins with a pilot. Jobs below
-  /// feature level 5 lack it, because their tasks may run on the previous release.
-  public var usesLevel5Plan = false
   /// Nil leaves the audio's layout to its labels.
   public var audioMap: AudioMap?
   /// The source's stream of bitmap subtitles that becomes part of the video.
   public var burntInStream: Int?
   /// If set, the source is only this audio track of a title that is published already.
   public var dub: AudioTrackName?
-  /// Whether the source is the title's published video, which gets an `avc1` ladder. It needs feature level 5.
+  /// Whether the source is the title's published video, which gets an `avc1` ladder.
   public var isConversion = false
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
   public init() {}
 
-  /// Below feature level 4, a job's tasks may run on the previous release, so all must plan as that does: without audio
-  /// layouts, E-AC-3, captions within the video, converted primaries, lowest codec levels, fields or Dolby Vision.
-  var usesLevel4Plan: Bool { isParallel }
-
-  public var hasPilot: Bool { usesLevel5Plan && profile != .fixed }
+  public var hasPilot: Bool { profile != .fixed }
 
   /// The fastest encode that makes the title playable, with the same protection.
   public var quick: Recipe {
@@ -95,9 +82,9 @@ public struct Recipe: Hashable, Sendable {
       "drm_systems": licensers.isEmpty ? nil : .array(licensers.map { .string($0.rawValue) }),
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
-      "two_screens": scoresOnTwoScreens ? true : nil, "alternate_720p": has720pAlternate ? true : nil,
-      "parallel": isParallel ? true : nil, "audio_map": audioMap.map { .string($0.text) },
-      "single_size": usesLevel5Plan ? true : nil,
+      // Release 0.5.0 would use an older plan without the four that are always true.
+      "two_screens": true, "alternate_720p": true, "parallel": true,
+      "audio_map": audioMap.map { .string($0.text) }, "single_size": true,
       "burn_subtitles": burntInStream.map { .integer(Int64($0)) }, "dub": dub.map { .string($0.name) },
       "conversion": isConversion ? true : nil,
     ])
@@ -120,10 +107,6 @@ public struct Recipe: Hashable, Sendable {
     take("loudness_lufs", Self.loudnessRange, into: &loudnessLUFS)
     isQuickFirst = json["quick_first"]?.bool ?? false
     isQuick = json["quick"]?.bool ?? false
-    scoresOnTwoScreens = json["two_screens"]?.bool ?? false
-    has720pAlternate = json["alternate_720p"]?.bool ?? false
-    isParallel = json["parallel"]?.bool ?? false
-    usesLevel5Plan = json["single_size"]?.bool ?? false
     audioMap = json["audio_map"]?.string.flatMap { try? AudioMap($0) }
     burntInStream = json["burn_subtitles"]?.integer.map(Int.init)
     dub = json["dub"]?.string.flatMap(AudioTrackName.init(name:))

@@ -16,7 +16,7 @@ extension EncodePlan {
   /// Whether the top rung is larger than 1080p and is scored at its own size, while the others are scored at 1080p.
   /// Enlarged to 2160p, the smallest rungs would score 0 at any bitrate.
   public var topHasOwnScreen: Bool {
-    recipe.scoresOnTwoScreens && rungs.count > 1 && Ladder.box(of: rungs[1].size) == 1080
+    rungs.count > 1 && Ladder.box(of: rungs[1].size) == 1080
   }
 
   /// Scores from different screens cannot be compared.

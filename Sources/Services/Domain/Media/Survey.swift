@@ -36,18 +36,17 @@ public struct Survey: Sendable {
   public func hasHeard(_ number: Int) -> Bool { !tracks[number + 1].runs.isEmpty }
 
   /// The run that lists the audio, and the video too if asked. Nil if there is nothing to list.
-  public func command(_ tools: MediaTools, input: String, withVideo: Bool, for recipe: Recipe) -> ProcessCommand? {
-    let outputs = (withVideo ? picture(for: recipe) : []) + source.audio.indices.flatMap(sound)
+  public func command(_ tools: MediaTools, input: String, withVideo: Bool) -> ProcessCommand? {
+    let outputs = (withVideo ? picture() : []) + source.audio.indices.flatMap(sound)
     return outputs.isEmpty ? nil : command(tools, input, outputs)
   }
 
   /// - Parameter end: the time at which the listing stops, in microseconds.
-  func picture(for recipe: Recipe, until end: Int64? = nil) -> [String] {
+  func picture(until end: Int64? = nil) -> [String] {
     let trim = end.map { "trim=end=\($0)us," } ?? ""
     let mayBeFilm = source.video.claimedRates.contains(FrameRate.television)
-    // Chroma that was resampled as if progressive mixes both fields, and so never repeats. Only the level 5 plan can
-    // remove such a pulldown.
-    let reduced = "scale=160:ih:flags=area" + (recipe.usesLevel5Plan ? ",format=gray" : "")
+    // Chroma that was resampled as if progressive mixes both fields, and so never repeats.
+    let reduced = "scale=160:ih:flags=area,format=gray"
     let fields = mayBeFilm ? "\(reduced),idet,metadata=print:key=\(Self.repeatedKey):file=-:direct=1," : ""
     let track = [
       "-map", "0:\(source.video.index)", "-vf", trim + fields + "crop=2:2", "-fps_mode", "passthrough",

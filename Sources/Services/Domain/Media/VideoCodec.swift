@@ -38,13 +38,6 @@ public struct Coding: Hashable, Sendable {
 }
 
 extension EncodePlan {
-  /// Whether a rung's shots may differ in size; each then brings its parameter sets along (`avc3`). Apple's devices
-  /// take HEVC only without, and AV1 wants another sample entry for another size. Sizes with different frame rates
-  /// do not mix either.
-  public func mixesSizes(_ coding: Coding) -> Bool {
-    !recipe.usesLevel5Plan && coding.codec == .h264 && recipe.profile == .perShot && rungs.count > 1 && rateFactor == 1
-  }
-
   public func hasDolbyVision(_ coding: Coding) -> Bool { keepsDolbyVision && coding.hdr != nil }
 
   public func hdrFormat(of coding: Coding) -> DeviceCapabilities.HDRFormat? {
@@ -71,23 +64,21 @@ extension EncodePlan {
     let delay = rendition.rung.rateFactor > 1 && reorderedFrames > 0 ? ["setts=pts=PTS:dts=DTS-2*DURATION"] : []
     switch codec {
     case .h264:
-      let isMixed = mixesSizes(rendition.coding)
       let parameters: String =
         "keyint=infinite:scenecut=0:stitchable=1:threads=1:cpu-independent=1" + reordering
-        + (isMixed ? ":repeat-headers=1" : "")
         // These save 5 to 6% by VMAF, VMAF NEG and PSNR alike. Weaker adaptive quantisation would risk banding.
-        + (recipe.usesLevel5Plan ? ":aq-strength=0.8:psy-rd=0.7,0:deblock=-1,-1" : "")
+        + ":aq-strength=0.8:psy-rd=0.7,0:deblock=-1,-1"
         // `slow` has five reference frames, which need a higher level than the size and the rate do.
-        + (recipe.usesLevel4Plan && recipe.preset == .slow ? ":ref=4" : "")
+        + (recipe.preset == .slow ? ":ref=4" : "")
       // Its SEI says how it was called, in 700 bytes a shot.
-      return ["-c:v", "libx264", "-profile:v", "high", "-tag:v", isMixed ? "avc3" : "avc1", "-x264-params", parameters]
+      return ["-c:v", "libx264", "-profile:v", "high", "-tag:v", "avc1", "-x264-params", parameters]
         + ["-bsf:v", (["filter_units=remove_types=6"] + delay).joined(separator: ",")] + capped
     case .hevc:
       let parameters =
         "keyint=-1:scenecut=0:open-gop=0:info=0:pools=none:frame-threads=1:log-level=error" + reordering
         + (rendition.coding.hdr == .hdr10 ? source.video.colour.masteringOptions : "")
         // Televisions decode only the Main tier.
-        + (recipe.usesLevel4Plan ? ":high-tier=0" : "")
+        + ":high-tier=0"
       // The muxer writes Dolby's configuration box only with `unofficial`.
       let dolby = hasDolbyVision(rendition.coding) ? ["-dolbyvision", "1", "-strict", "unofficial"] : []
       return ["-c:v", "libx265", "-tag:v", "hvc1", "-x265-params", parameters] + capped + dolby
@@ -99,10 +90,6 @@ extension EncodePlan {
   }
 
   private func av1Settings(_ rung: Rung, grain: Int) -> [String] {
-    guard recipe.usesLevel5Plan else {
-      let presets: [Recipe.Preset: Int] = [.veryfast: 11, .faster: 10, .medium: 8, .slow: 6]
-      return ["-preset", "\(presets[recipe.preset] ?? 8)", "-svtav1-params", "lp=1:scd=0"]
-    }
     let presets: [Recipe.Preset: Int] = [.veryfast: 10, .faster: 8, .medium: 5, .slow: 3]
     // Groups of 16 frames fit a shot of a few seconds better than those of 32.
     var parameters = "lp=1:scd=0:hierarchical-levels=4:enable-qm=1:qm-min=4:tf-strength=1"

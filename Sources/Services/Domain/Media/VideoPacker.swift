@@ -14,11 +14,8 @@ public struct VideoPacker: Sendable {
   public mutating func add(_ shot: TrackFile) throws(MediaFailure) {
     let first = first ?? shot
     self.first = first
-    // Shots of mixed sizes differ in their level, which ends the codec's name. Manifests must state the highest.
-    self.first?.header.codec = max(first.header.codec, shot.header.codec)
     let number = cuts.count
-    let isSelfContained = shot.header.codec.hasPrefix("avc3") && shot.header.skippedTicks == first.header.skippedTicks
-    guard shot.initialisation == first.initialisation || isSelfContained else {
+    guard shot.initialisation == first.initialisation else {
       throw MediaFailure(
         .badOutput, "shot \(number) has different codec parameters from the first; use the same ffmpeg on all nodes")
     }

@@ -73,6 +73,7 @@ struct AssignCore: Core {
         directives.append(.close(job: job.id))
         continue
       }
+      if job.plan == .outdated { continue }
       // The quick encode gets the CPU first, and the two do not publish at the same moment.
       if let quick = job.quickJob, running.contains(quick.id) { continue }
       if job.recipe.dub != nil, jobs.contains(where: { Self.isAwaited($0, byDub: job) }) { continue }

@@ -72,25 +72,20 @@ extension Analysis {
   func search(_ ladder: Int) -> LadderSearch {
     let recipe = plan.recipe
     let coding = plan.ladders[ladder]
-    let isVeryfastX264 = coding.codec == .h264 && recipe.preset == .veryfast
     var goal = Goal(
       target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
-      factors: coding.codec.factors, mixesSizes: plan.mixesSizes(coding))
-    // A task on the previous release must choose the same encodes.
-    if !recipe.usesLevel5Plan {
-      goal.overrunLimit = isVeryfastX264 && recipe.isParallel ? .topSizeBeyondFirstProbe : .topSize
-    }
+      factors: coding.codec.factors)
     // The errors of a few shots do not cancel out in the mean.
-    if recipe.usesLevel5Plan, shots.count < 8 { goal.topTolerance = 0.5 }
+    if shots.count < 8 { goal.topTolerance = 0.5 }
     let calibration: Calibration =
       switch coding.codec {
-      case .h264: isVeryfastX264 ? .x264Veryfast : .x264
+      case .h264: recipe.preset == .veryfast ? .x264Veryfast : .x264
       case .hevc: .x265
       case .av1: .svtAV1
       }
     return LadderSearch(
       sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
-      twinSizes: plan.twinSizes(coding), topHasOwnScreen: plan.topHasOwnScreen, goal: goal, calibration: calibration)
+      twinSizes: plan.twinSizes, topHasOwnScreen: plan.topHasOwnScreen, goal: goal, calibration: calibration)
   }
 
   /// - Parameter rung: as the search counts, the twins last.

@@ -83,7 +83,7 @@ final class InterimReports {
     requests += 1
     defer { requests -= 1 }
     guard let job = try await store.job(id) else { throw EncodingFailure.noJob }
-    guard !job.isOver, job.chunks > 0 else { return InterimReport() }
+    guard !job.isOver, job.chunks > 0, job.plan != .outdated else { return InterimReport() }
     let analysis = try await result(of: Stage(.analysis), in: job) { [recipe = job.recipe] reader throws(DecodeError) in
       try Analysis(from: &reader, recipe)
     }

@@ -53,10 +53,6 @@ final class JobManager {
     }
     var recipe = recipe ?? defaultRecipe
     if recipe.dub != nil { try await checkDub(of: videoID) }
-    recipe.scoresOnTwoScreens = true
-    recipe.has720pAlternate = true
-    recipe.isParallel = true
-    recipe.usesLevel5Plan = true
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.
@@ -65,7 +61,7 @@ final class JobManager {
     return JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      source: source, sourceBytes: recipe.isParallel ? sizeBytes : nil, recipe: recipe, priority: priority)
+      source: source, sourceBytes: sizeBytes, recipe: recipe, priority: priority)
   }
 
   func start(_ job: JobRecord) async throws(EncodingFailure) {
@@ -151,7 +147,7 @@ final class JobManager {
   /// - Throws: `noJob`, `notRetryable`, `outdated`, and what the store does.
   func retry(_ id: UUID) async throws -> JobRecord {
     let job = try await job(id)
-    guard job.isRetryable, store.nowMilliseconds < job.retryDeadline else {
+    guard job.isRetryable, job.plan != .outdated, store.nowMilliseconds < job.retryDeadline else {
       throw EncodingFailure.notRetryable(job.state.shownName)
     }
     guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }

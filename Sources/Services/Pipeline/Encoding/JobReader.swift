@@ -62,7 +62,8 @@ final class JobReader {
 
   private func remember(_ job: JobRecord, readWholeAt: Instant) {
     remembered[job.id] = nil
-    guard job.tasks.count > Self.pageRows, remembered.count < Self.maxRememberedJobs,
+    // A restart gives an outdated job other tasks.
+    guard job.tasks.count > Self.pageRows, remembered.count < Self.maxRememberedJobs, job.plan != .outdated,
       let firstOpen = job.tasks.firstIndex(where: { $0.state != .done }), firstOpen > 0
     else { return }
     remembered[job.id] = Remembered(tasks: job.tasks, lastFinished: firstOpen - 1, readWholeAt: readWholeAt)

@@ -17,7 +17,7 @@ extension JobRecord {
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
       createdAt: try row.required("created_at"), tasks: earlier ?? [TaskRecord(id: TaskID(job: id, number: 0))],
       source: try StoredSource(row), sourceBytes: try row.optional("source_bytes"),
-      recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
+      recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null), plan: JobPlan(recipe: recipe),
       priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
       givenUp: try row.optional("given_up"))
     if self.recipe.isConversion { source = StoredSource(location: .published) }

@@ -95,6 +95,25 @@ struct TaskRecord: Hashable, Sendable {
   }
 }
 
+/// Whether a job's tasks are those that this release would make of its recipe.
+public enum JobPlan: Sendable {
+  case current
+  /// It was created below feature level 5. No task of it runs until the migration has restarted it.
+  case outdated
+  /// It was outdated, and has begun again.
+  case restarted
+
+  /// - Parameter text: the column `recipe`.
+  public init(recipe text: String?) {
+    let json = text.flatMap { try? JSON(parsing: $0) }
+    if json?["single_size"]?.bool != true {
+      self = .outdated
+    } else {
+      self = json?["restarted"]?.bool == true ? .restarted : .current
+    }
+  }
+}
+
 public struct JobRecord: Hashable, Sendable {
   public let id: UUID
   var videoID: String
@@ -112,6 +131,7 @@ public struct JobRecord: Hashable, Sendable {
   /// Old jobs lack it.
   var sourceBytes: Int64?
   var recipe = Recipe()
+  var plan = JobPlan.current
   /// The higher job's tasks are given out first.
   var priority = 0
   var isPaused = false
@@ -150,7 +170,7 @@ public struct JobRecord: Hashable, Sendable {
 
   /// Whether it has finished tasks, and its failure may be cured: by repairing a node, a setting or a mount.
   var isRetryable: Bool {
-    guard recipe.isParallel, tasks.count > 1, state == .failed else { return false }
+    guard tasks.count > 1, state == .failed else { return false }
     return foremost.failure.map { !$0.code.rulesOutSource && $0.code != .sourceChanged } ?? true
   }
 
@@ -215,7 +235,7 @@ public struct JobRecord: Hashable, Sendable {
     job.sourceKey = source?.key
     job.sourcePath = source?.path
     job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }
-    job.isRetryable = isRetryable ? true : nil
+    job.isRetryable = isRetryable && plan != .outdated ? true : nil
     if tasks.count > 1, !isOver {
       let alike = tasks.filter { $0.stage.kind == task.stage.kind }
       job.stage = task.stage.kind.rawValue

@@ -58,7 +58,7 @@ struct SourceSurveyor {
     let isQuick =
       job.recipe.isQuick && info.isIndexed && !info.isPackage
       && (info.durationMicroseconds ?? 0) >= Self.minUnanalysedMicroseconds
-    guard job.recipe.isParallel, spans > 1 || isQuick else { return nil }
+    guard spans > 1 || isQuick else { return nil }
     attempt.frames = info.video.packetCount
     let isCopied = job.source?.path == nil
     if isQuick || isCopied {
@@ -154,7 +154,7 @@ struct SourceSurveyor {
     var survey = Survey(source)
     var failure = MediaFailure(.unreadable, "its audio cannot be decoded")
     do {
-      if let command = survey.command(tools, input: input, withVideo: withVideo, for: job.recipe) {
+      if let command = survey.command(tools, input: input, withVideo: withVideo) {
         survey.complaint = try await list(command, input) {
           survey.listedMicroseconds
         } take: {
@@ -248,7 +248,7 @@ struct SourceSurveyor {
     var frames = FrameList()
     func window(adding count: Int) async throws(MediaFailure) -> FrameList {
       var window = FrameList()
-      let command = frames.command(tools, input: input, of: info, in: span, addingFrames: count, for: job.recipe)
+      let command = frames.command(tools, input: input, of: info, in: span, addingFrames: count)
       let start = frames.lastTime ?? span.from ?? 0
       attempt.position = start
       let complaint = try await list(command, input) {

@@ -136,7 +136,7 @@ struct TaskRunner {
   private func handOn(analysis: Analysis) async throws -> Outcome {
     let plan = analysis.plan
     let chunks = analysis.chunks.count
-    let isLong = job.recipe.isParallel && (chunks >= Self.minChunksForTrackTasks || attempt.assignment.task.number > 0)
+    let isLong = chunks >= Self.minChunksForTrackTasks || attempt.assignment.task.number > 0
     var needsSplit = false
     if isLong, chunks > 1, analysis.wasOneRun {
       needsSplit = try await !ShotDecoder(attempt: attempt, analysis: analysis).canSeek()

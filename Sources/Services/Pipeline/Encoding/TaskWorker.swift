@@ -67,7 +67,7 @@ final class TaskWorker {
     switch directive {
     case .start(let assignment):
       // One that cannot be read now is given out again: its slot must not stay taken.
-      guard let job = try? await store.job(assignment.task.job), job.wants(assignment) else {
+      guard let job = try? await store.job(assignment.task.job), job.wants(assignment), job.plan != .outdated else {
         for directive in core.ended(assignment) { try await carryOut(directive) }
         return
       }
@@ -153,7 +153,7 @@ final class TaskWorker {
   ) async throws(QueryFailure) {
     let job = attempt.job
     let task = attempt.assignment.task
-    if job.recipe.isParallel, case .success(.some) = result {
+    if case .success(.some) = result {
       try await store.record(cpuSeconds: attempt.cost.total, beganAt: attempt.beganAt, of: task)
     }
     switch result {

@@ -5,22 +5,12 @@
 // the source's size even with few bits: so the first smaller rungs may have twins, with the same bits and more size.
 // Twins are numbered after the rungs, and have no probes. A twin that would gain little gets its rung's plan.
 //
-// Where sizes are mixed, a rung's size is only the most that its shots have, and it may take any smaller probe.
-//
-// The top size may be scored on a larger screen than the others. Then it shares no shots with them, and the second rung
-// has the target too, on its own screen.
+// The top size may be scored on a larger screen than the others. Then the second rung has the target too, on its own
+// screen.
 
 import Glibc
 
 public struct Goal: Sendable {
-  /// Which encodes are refused if they cost far more than planned: grain has set in, or the score cannot rise further.
-  public enum OverrunLimit: Sendable {
-    /// Those that the target does not need.
-    case unneeded
-    /// With these two, a grainy title may miss its target.
-    case topSize, topSizeBeyondFirstProbe
-  }
-
   /// The top rung's mean VMAF, and the least of any of its shots.
   var target: Double
   var floor: Double
@@ -28,17 +18,13 @@ public struct Goal: Sendable {
   var isPerShot: Bool
   /// What the encoder takes; multiples of a quarter.
   var factors: ClosedRange<Double>
-  /// Whether a rung's shots may differ in size.
-  var mixesSizes: Bool
   /// An encode within this VMAF of its plan is the final one. Not all frames are scored, which may add half a point.
   static let tolerance = 0.7
   /// The same at the top size.
   public var topTolerance = tolerance
-  public var overrunLimit = OverrunLimit.unneeded
 
-  public init(target: Double, floor: Double, isPerShot: Bool, factors: ClosedRange<Double>, mixesSizes: Bool) {
+  public init(target: Double, floor: Double, isPerShot: Bool, factors: ClosedRange<Double>) {
     (self.target, self.floor, self.isPerShot, self.factors) = (target, isPerShot ? floor : 0, isPerShot, factors)
-    self.mixesSizes = mixesSizes
   }
 
   var steps: [Double] { Array(stride(from: factors.lowerBound, through: factors.upperBound, by: RungSearch.step)) }
@@ -70,14 +56,12 @@ public struct LadderSearch: Sendable {
     }
   }
 
-  /// A twin of one size is made only if that size would match its rung's VMAF with this share of the bits.
+  /// A twin is made only if its size would match its rung's VMAF with this share of the bits.
   private static let maxTwinShare = 0.85
-  /// Such a twin's encode is final if its bitrate is within this ratio of the plan.
+  /// A twin's encode is final if its bitrate is within this ratio of the plan.
   private static let twinTolerance = 1.35
   /// Encodes of one shot and size, and one more for each twin.
   private static let maxProbes = 6
-  /// From this target on the top rung keeps its size: there a smaller one gains least, and wastes the dearest probe.
-  private static let sharpTarget = 92.0
   /// What a shot may cost of its plan's bits, unless the floor wants more: at the source's size grain sets in at once.
   private static let maxOverrun = 1.5
   /// The most that a rung has of the bits of the one above.
@@ -91,7 +75,7 @@ public struct LadderSearch: Sendable {
 
   /// - Parameters:
   ///   - sizes: the largest first.
-  ///   - twinSizes: the largest size of each twin. There are none if the top has its own screen.
+  ///   - twinSizes: the size of each twin. There are none if the top has its own screen.
   public init(
     sizes: [Size], twinSizes: [Int] = [], topHasOwnScreen: Bool = false, goal: Goal,
     calibration: Calibration = .x264
@@ -103,17 +87,11 @@ public struct LadderSearch: Sendable {
     self.calibration = calibration
   }
 
-  /// The sizes that are scored on the same screen as this one. The first fills that screen.
-  private func comparableSizes(to size: Int) -> Range<Int> {
-    guard topHasOwnScreen else { return sizes.indices }
-    return size == 0 ? 0..<1 : 1..<sizes.count
-  }
-
-  /// The size that a rung's shots have at most.
   private func size(ofRung rung: Int) -> Int { rung < sizes.count ? rung : twinSizes[rung - sizes.count] }
 
   func curve(_ shot: Subject, _ rung: Int) -> Curve {
-    let screen = comparableSizes(to: rung).lowerBound
+    // The size that fills the screen on which this one is scored.
+    let screen = topHasOwnScreen && rung > 0 ? 1 : 0
     func reduction(_ rung: Int) -> Double { Double(sizes[screen].height) / Double(sizes[rung].height) }
     // Sizes that are nearly the same tell nothing.
     let next = sizes.indices.first { reduction($0) >= 1.3 }
@@ -127,12 +105,8 @@ public struct LadderSearch: Sendable {
 
   private func floor(_ rung: Int) -> Double { rung == 0 ? goal.floor : -.infinity }
 
-  /// The first shot has the rung's own size, which players and tools take for the title's.
-  private func search(_ shots: [Subject], _ rung: Int, mixingSizes: Bool = false) -> RungSearch {
-    let (own, isMixed) = (size(ofRung: rung), mixingSizes && (rung > 0 || goal.target < Self.sharpTarget))
-    let curves = shots.enumerated().map { number, shot in
-      (own..<(isMixed && number > 0 ? comparableSizes(to: own).upperBound : own + 1)).map { curve(shot, $0) }
-    }
+  private func search(_ shots: [Subject], _ rung: Int) -> RungSearch {
+    let curves = shots.map { curve($0, size(ofRung: rung)) }
     return RungSearch(curves, seconds: shots.map(\.seconds), caps: sizes.map(\.capKbps), floor: floor(rung), goal: goal)
   }
 
@@ -141,8 +115,7 @@ public struct LadderSearch: Sendable {
   /// - Parameter shots: at least one, each probed at every rung.
   /// - Returns: by rung, the twins last; then by shot.
   public func plan(_ shots: [Subject]) -> [[Point]] {
-    let ideals = ideals(shots, mixingSizes: goal.mixesSizes)
-    var plan = ideals.enumerated().map { rung, ideal in
+    var plan = ideals(shots).enumerated().map { rung, ideal in
       ideal.search.keepingProbes(at: ideal.price, within: rung == 0 ? .top : .lower)
     }
     for twin in twinSizes.indices { plan.append(self.plan(shots, twin: twin, after: plan)) }
@@ -150,11 +123,10 @@ public struct LadderSearch: Sendable {
   }
 
   private func plan(_ shots: [Subject], twin: Int, after others: [Trajectory]) -> Trajectory {
-    let own = search(shots, sizes.count + twin, mixingSizes: goal.mixesSizes)
+    let own = search(shots, sizes.count + twin)
     let replaced = others[twin + 1]
     let kbps = own.mean(\.kbps, of: replaced)
     let price = own.price(reaching: kbps, of: \.kbps)
-    guard !goal.mixesSizes else { return own.keepingProbes(at: price, or: others, within: .twin) }
     let matching = own.trajectory(at: own.price(reaching: own.mean(\.vmaf, of: replaced), of: \.vmaf))
     // A viewer's renditions must not grow in size as their bitrate falls.
     let fits = twin == 0 || others[others.count - 1][0].size <= twinSizes[twin]
@@ -163,15 +135,15 @@ public struct LadderSearch: Sendable {
 
   /// The best factor for each shot at a rung's own size, whatever was probed.
   func idealFactors(_ shots: [Subject], rung: Int) -> [Double] {
-    let ideal = ideals(shots, mixingSizes: false)[rung]
+    let ideal = ideals(shots)[rung]
     return ideal.search.trajectory(at: ideal.price).map(\.factor)
   }
 
-  private func ideals(_ shots: [Subject], mixingSizes: Bool) -> [(search: RungSearch, price: Double)] {
-    let top = search(shots, 0, mixingSizes: mixingSizes)
+  private func ideals(_ shots: [Subject]) -> [(search: RungSearch, price: Double)] {
+    let top = search(shots, 0)
     var rungs = [(search: top, price: top.price(forTarget: goal.target))]
     for rung in sizes.indices.dropFirst() {
-      let (own, above) = (search(shots, rung, mixingSizes: mixingSizes), rungs[rung - 1])
+      let (own, above) = (search(shots, rung), rungs[rung - 1])
       let kbps = above.search.mean(\.kbps, of: above.search.trajectory(at: above.price))
       if topHasOwnScreen, rung == 1 {
         let lowest = own.price(reaching: Self.maxShare * kbps, of: \.kbps)
@@ -193,14 +165,14 @@ public struct LadderSearch: Sendable {
 
   /// At which factor a shot is to be encoded next, in the planned size; nil when one of its probes will do.
   public func nextFactor(of shot: Subject, rung: Int, planned: Point) -> Double? {
-    if !goal.mixesSizes, planned.size != size(ofRung: rung) { return nil }
+    if planned.size != size(ofRung: rung) { return nil }
     let probes = shot.probes[planned.size]
     guard probes.contains(where: { $0.factor == planned.factor }) else { return planned.factor }
     let (chosen, limits) = (choice(of: shot, rung: rung, planned: planned), limits(shot, rung))
     let isNear = !goal.isPerShot || miss(of: chosen, planned, rung: rung) <= 1
     // A picture that costs next to nothing may well be better than it has to be.
     let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[size(ofRung: rung)].capKbps / 400
-    let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + tolerance(planned) && overruns($0, planned, of: shot) }
+    let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + tolerance(planned) && overruns($0, planned) }
     let isSaturated = chosen.vmaf < planned.vmaf && Self.isSaturated(probes)
     let isSpent = probes.count >= Self.maxProbes + twinSizes.count
     if limits.hold(chosen) && (isNear || isFree || isTooDear || isSaturated) || isSpent { return nil }
@@ -220,17 +192,14 @@ public struct LadderSearch: Sendable {
   public func choice(of shot: Subject, rung: Int, planned: Point) -> Point {
     let probes = shot.probes[planned.size]
     let allowed = limits(shot, rung).allowed(probes, measured: probes)
-    let thrifty = allowed.filter { !overruns($0, planned, of: shot) }
+    let thrifty = allowed.filter { !overruns($0, planned) }
     return nearest(thrifty.isEmpty ? allowed : thrifty, to: planned, rung: rung)
   }
 
-  private func overruns(_ point: Point, _ planned: Point, of shot: Subject) -> Bool {
-    let isLimited =
-      switch goal.overrunLimit {
-      case .unneeded: planned.size > 0 || planned.vmaf > goal.target + 2
-      case .topSize: planned.size == 0
-      case .topSizeBeyondFirstProbe: planned.size == 0 && planned.factor <= shot.probes[0][0].factor
-      }
+  /// Whether an encode that the target does not need costs far more than planned: grain has set in, or the score cannot
+  /// rise further.
+  private func overruns(_ point: Point, _ planned: Point) -> Bool {
+    let isLimited = planned.size > 0 || planned.vmaf > goal.target + 2
     let maxKbps = max(Self.maxOverrun * planned.kbps, sizes[planned.size].capKbps / 25)
     return goal.isPerShot && isLimited && point.kbps > maxKbps
   }
@@ -239,10 +208,10 @@ public struct LadderSearch: Sendable {
     Limits(caps: sizes.map(\.capKbps), seconds: shot.seconds, floor: floor(rung))
   }
 
-  /// How far an encode is from its plan; up to 1 is near enough. A twin of one size aims at its rung's bitrate, and all
-  /// others at a VMAF.
+  /// How far an encode is from its plan; up to 1 is near enough. A twin aims at its rung's bitrate, and all others at
+  /// a VMAF.
   private func miss(of point: Point, _ planned: Point, rung: Int) -> Double {
-    if !goal.mixesSizes, rung >= sizes.count, planned.size == size(ofRung: rung) {
+    if rung >= sizes.count, planned.size == size(ofRung: rung) {
       return abs(log(point.kbps / planned.kbps)) / log(Self.twinTolerance)
     }
     return abs(point.vmaf - planned.vmaf) / tolerance(planned)
@@ -258,10 +227,9 @@ public struct LadderSearch: Sendable {
     return points.min { distance($0) < distance($1) } ?? planned
   }
 
-  /// The twins of one size that are no better than their rungs, or too near to the bitrate above to be a step down.
+  /// The twins that are no better than their rungs, or too near to the bitrate above to be a step down.
   /// - Parameter chosen: by rung, the twins last; then by shot.
   public func uselessTwins(_ chosen: [[Point]], seconds: [Double]) -> [Int] {
-    guard !goal.mixesSizes else { return [] }
     var useless: [Int] = []
     var above = chosen[0]
     for twin in twinSizes.indices {

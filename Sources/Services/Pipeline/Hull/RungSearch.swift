@@ -1,5 +1,5 @@
-// One rung over all shots. Bits go where they buy the most: each shot stands where the convex hull of its sizes' curves
-// has the same slope (Katsavounidis, "Dynamic optimizer", Netflix 2018), above a floor and below a cap.
+// One rung over all shots. Bits go where they buy the most: each shot stands where its curve has the same slope
+// (Katsavounidis, "Dynamic optimizer", Netflix 2018), above a floor and below a cap.
 //
 // That optimum is flat: a step and a half beside it costs a shot 3% of its bits. So a probe that is near stays, and is
 // the final encode.
@@ -21,7 +21,6 @@ struct RungSearch {
     let kbps: Float
     let vmaf: Float
     let steps: Int16
-    let size: UInt8
 
     var factor: Double { Double(steps) * RungSearch.step }
 
@@ -29,7 +28,6 @@ struct RungSearch {
       kbps = Float(point.kbps)
       vmaf = Float(point.vmaf)
       steps = Int16(point.factor / RungSearch.step)
-      size = UInt8(point.size)
     }
 
     func worth(_ slope: Double) -> Double { Double(vmaf) - slope * Double(kbps) }
@@ -40,28 +38,27 @@ struct RungSearch {
   /// A curve is believed so many steps of the factor from its probes.
   private static let reach = 16.0
 
-  /// By shot, one for each size that it may have.
-  let curves: [[Curve]]
+  /// By shot.
+  let curves: [Curve]
   private let seconds: [Double]
   private let limits: [Limits]
   private let capKbps: Double
   private let isPerShot: Bool
-  /// For each shot what it may be given: size by size, the best first.
+  /// For each shot what it may be given, the best first.
   private let options: [[Option]]
 
   /// - Parameters:
   ///   - caps: kilobits a second, by size.
   ///   - floor: VMAF.
-  init(_ curves: [[Curve]], seconds: [Double], caps: [Double], floor: Double, goal: Goal) {
+  init(_ curves: [Curve], seconds: [Double], caps: [Double], floor: Double, goal: Goal) {
     (self.curves, self.seconds, isPerShot) = (curves, seconds, goal.isPerShot)
-    capKbps = caps[curves[0][0].probes[0].size]
+    capKbps = caps[curves[0].probes[0].size]
     limits = seconds.map { Limits(caps: caps, seconds: $0, floor: floor) }
-    options = zip(curves, limits).map { curves, limits in
-      let points = curves.flatMap { curve in
-        goal.steps.filter { step in !goal.isPerShot || curve.probes.contains { abs($0.factor - step) <= Self.reach } }
-          .map(curve.at)
+    options = zip(curves, limits).map { curve, limits in
+      let steps = goal.steps.filter { step in
+        !goal.isPerShot || curve.probes.contains { abs($0.factor - step) <= Self.reach }
       }
-      return limits.allowed(points, measured: curves.flatMap(\.probes)).map(Option.init)
+      return limits.allowed(steps.map(curve.at), measured: curve.probes).map(Option.init)
     }
   }
 
@@ -85,10 +82,7 @@ struct RungSearch {
   }
 
   private func trajectory(choosing choose: ([Option]) -> Option) -> Trajectory {
-    zip(curves, options).map { curves, options in
-      let chosen = choose(options)
-      return (curves.first { $0.probes[0].size == chosen.size } ?? curves[0]).at(chosen.factor)
-    }
+    zip(curves, options).map { curve, options in curve.at(choose(options).factor) }
   }
 
   /// The highest price whose trajectory still has a mean of so much; the lowest where none has.
@@ -118,7 +112,6 @@ struct RungSearch {
   struct Slack {
     static let top = Slack(waste: 0.08, vmaf: 0.4)
     static let lower = Slack(waste: 0.4, vmaf: 5)
-    static let twin = Slack(waste: 0.05, vmaf: 4)
 
     /// The share of an average shot's bits that is not worth another encode.
     let waste: Double
@@ -134,16 +127,13 @@ struct RungSearch {
 
   /// The trajectory of a price with as many probes in it as may be. The other shots make up for them. If they cannot,
   /// more are encoded again: first those that pull the mean furthest from its aim.
-  /// - Parameter others: other rungs' plans, whose encodes are made anyway.
-  func keepingProbes(at price: Double, or others: [Trajectory] = [], within slack: Slack) -> Trajectory {
+  func keepingProbes(at price: Double, within slack: Slack) -> Trajectory {
     let ideal = trajectory(at: price)
     guard isPerShot else { return ideal }
     let wanted = mean(\.vmaf, of: ideal)
     // Next to nothing is saved on a picture that costs next to nothing.
     let maxWaste = slack.waste * max(mean(\.kbps, of: ideal), capKbps / 25)
-    var kept = ideal.indices.compactMap { shot in
-      candidate(of: shot, or: others.map { $0[shot] }, near: ideal[shot], slope: exp(price))
-    }
+    var kept = ideal.indices.compactMap { candidate(of: $0, near: ideal[$0], slope: exp(price)) }
     kept.removeAll { $0.wastedKbps > maxWaste }
     func mixed(_ price: Double) -> Trajectory { kept.reduce(into: trajectory(at: price)) { $0[$1.shot] = $1.probe } }
     while !kept.isEmpty {
@@ -157,12 +147,10 @@ struct RungSearch {
     return ideal
   }
 
-  private func candidate(of shot: Int, or planned: [Point], near ideal: Point, slope: Double) -> Candidate? {
+  private func candidate(of shot: Int, near ideal: Point, slope: Double) -> Candidate? {
     var limits = limits[shot]
     limits.floor = min(limits.floor, ideal.vmaf - 0.5)
-    let sizes = curves[shot].map { $0.probes[0].size }
-    let made = curves[shot].flatMap(\.probes) + planned.filter { sizes.contains($0.size) }
-    let best = made.filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
+    let best = curves[shot].probes.filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
     return best.map { Candidate(shot: shot, probe: $0, wastedKbps: (ideal.worth(slope) - $0.worth(slope)) / slope) }
   }
 }

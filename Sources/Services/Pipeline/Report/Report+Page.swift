@@ -109,10 +109,8 @@ extension Report {
       let estimate = mean(rung, \.atFixedRate).map { " (\(whole($0)))" } ?? ""
       let fixed = rung.rendition.twinOf == nil ? "\(whole(Double(planned.fixedKbps))) kbit/s\(estimate)" : "–"
       let scores = [mean(rung, \.scores.mean), worstShot(rung), probes(rung)].map { $0.map(decimal) ?? "–" }
-      let downscaled = rung.encodes.count { $0.size != planned.size }
-      let size = "\(planned.size)" + (downscaled > 0 ? " (\(downscaled) shots smaller)" : "")
       return "<tr><th><i class=r\(number)></i>\(rung.name)"
-        + ([size] + rates.map(whole) + scores).map { "<td>\($0)" }.joined() + "<td>\(fixed)"
+        + (["\(planned.size)"] + rates.map(whole) + scores).map { "<td>\($0)" }.joined() + "<td>\(fixed)"
     }
     return "<div class=wide><table><tr>\(heads.map { "<th>\($0)" }.joined())\(rows.joined())</table></div>"
   }

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct AudioLayoutTests {
   /// Each word is a stream: its channels and layout, then perhaps its language and codec.
-  private func layout(_ streams: String, map: String? = nil, isLevel4: Bool = true) throws -> AudioLayout {
+  private func layout(_ streams: String, map: String? = nil) throws -> AudioLayout {
     let described = streams.split(separator: " ").map { word in
       let parts = word.split(separator: "/").map(String.init)
       let labels = parts[0].split(separator: "+")
@@ -16,7 +16,6 @@ import Testing
         + #""tags":{"language":"\#(parts.count > 1 ? parts[1] : "und")"}"#
     }
     var recipe = Recipe()
-    recipe.isParallel = isLevel4
     recipe.audioMap = try map.map(AudioMap.init)
     return try AudioLayout(source(described), recipe)
   }
@@ -41,7 +40,6 @@ import Testing
 
   @Test func aChannelIsRoutedByItsLabelNotItsPlace() throws {
     #expect(try layout("FL mono FR").programmes[0].routing(of: 2) == "pan=FL+FR+FC|FC=c0")
-    #expect(text(try layout("FL FR", isLevel4: false)) == "stream 1; stream 2; pass")
   }
 
   @Test func aMapOverrulesTheLabels() throws {

@@ -3,26 +3,22 @@ import Testing
 @testable import Media
 
 @Suite struct FrameSampleTests {
-  private func sample(frames: Int, preset: Recipe.Preset = .veryfast, isParallel: Bool = true) -> FrameSample {
+  private func sample(frames: Int, preset: Recipe.Preset = .veryfast) -> FrameSample {
     var recipe = Recipe()
     recipe.preset = preset
-    recipe.isParallel = isParallel
     return FrameSample(frames: frames, recipe: recipe)
   }
 
   @Test func aSparseSampleHasAFrameForTheShotsEnd() {
     let sample = sample(frames: 60)
-    #expect(sample.count == 8 && sample.tailFrames == 3)
-    let selection = "select='lt(n,2)+gte(n,6)*lt(mod(n-6,9),2)*lt(n,60)+between(n,58,59)',"
+    #expect(sample.count == 10 && sample.tailFrames == 3)
+    let selection = "select='lt(n,2)+gte(n,3)*lt(mod(n-3,7),3)*lt(n,59)+between(n,57,59)',"
     #expect(sample.referenceFilters(fitting: "null").hasPrefix(selection))
   }
 
-  @Test func otherSamplesHaveNone() {
+  @Test func aShortShotIsScoredWhole() {
     #expect(sample(frames: 17).count == 17 && sample(frames: 17).tailFrames == 0)
-    #expect(sample(frames: 60, preset: .medium).tailFrames == 0)
-    let released = sample(frames: 60, isParallel: false)
-    #expect(released.count == 8 && released.tailFrames == 0)
-    #expect(released.encodeFilters(fitting: "null").hasPrefix("select='lt(n,1)+gte(n,4)*lt(mod(n-4,9),1)',"))
+    #expect(sample(frames: 23, preset: .medium).count == 23 && sample(frames: 24, preset: .medium).tailFrames == 3)
   }
 
   @Test func theLastScoreStandsOnlyForTheEnd() throws {

@@ -150,27 +150,23 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
   @Test func aPlanOf720pGetsAnAlternateOfA1080pTitle() throws {
     let video = #""codec_type":"video","codec_name":"h264","width":1920,"height":1080,"r_frame_rate":"25/1""#
     let clip = try SourceInfo(ffprobe: #"{"streams":[{"index":0,\#(video)}],"format":{}}"#)
-    func alternates(_ recipe: Recipe) throws -> [String] {
-      let plan = try EncodePlan(survey(clip, frames: (0..<300).map { Double($0) * 40 }), Recipe(recipe.json))
-      return plan.renditions.compactMap { one in one.twinOf.map { "\(one.rung.label) for \($0.label)" } }
+    let plan = try EncodePlan(survey(clip, frames: (0..<300).map { Double($0) * 40 }))
+    let alternates = plan.renditions.compactMap { one in one.twinOf.map { "\(one.rung.label) for \($0.label)" } }
+    #expect(alternates == ["1080p for 720p", "720p for 480p"])
+  }
+
+  @Test func aStoredRecipeTellsTheLastReleaseToUseTheSamePlan() {
+    for recipe in [Recipe(), Recipe().quick] {
+      #expect(["two_screens", "alternate_720p", "parallel", "single_size"].allSatisfy { recipe.json[$0] == true })
     }
-    var recipe = Recipe()
-    #expect(try alternates(recipe) == ["1080p for 720p", "1080p for 480p"])
-    recipe.has720pAlternate = true
-    #expect(try alternates(recipe) == ["1080p for 720p", "720p for 480p"])
   }
 
   @Test func renditionsUpTo1080pAreNotScoredAt2160p() throws {
     let video = #""codec_type":"video","codec_name":"h264","width":3840,"height":2160,"r_frame_rate":"25/1""#
     let clip = try SourceInfo(ffprobe: #"{"streams":[{"index":0,\#(video)}],"format":{}}"#)
-    var recipe = Recipe()
-    let surveyed = survey(clip, frames: (0..<300).map { Double($0) * 40 })
-    let old = try EncodePlan(surveyed, recipe)
-    #expect(old.twins(Coding()) == 2 && old.rungs.allSatisfy { old.screen(for: $0).size.height == 2160 })
-    recipe.scoresOnTwoScreens = true
-    let plan = try EncodePlan(surveyed, Recipe(recipe.json))
+    let plan = try EncodePlan(survey(clip, frames: (0..<300).map { Double($0) * 40 }))
     let screens = plan.rungs.map(plan.screen)
-    #expect(screens.map(\.size.height) == [2160, 1080, 1080, 1080, 1080, 1080] && plan.twins(Coding()) == 0)
+    #expect(screens.map(\.size.height) == [2160, 1080, 1080, 1080, 1080, 1080] && plan.twinSizes.isEmpty)
     #expect(screens.map(\.model).prefix(2) == ["vmaf_4k_v0.6.1", "vmaf_v0.6.1"])
   }
 

@@ -36,11 +36,11 @@ private struct Run {
   var uselessTwins: [Int] = []
 
   init(
-    _ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false,
+    _ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true,
     twins: Int = 0, topHasOwnScreen: Bool = false, calibration: Calibration = .x264, chunkShots: Int = .max,
     pilot: [LadderSearch.Subject] = [], topTolerance: Double = Goal.tolerance
   ) {
-    var goal = Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes)
+    var goal = Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42)
     goal.topTolerance = topTolerance
     let search = LadderSearch(
       sizes: Self.sizes, twinSizes: Array(repeating: 0, count: twins), topHasOwnScreen: topHasOwnScreen,
@@ -101,11 +101,9 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
 
   @Test(arguments: 1...4 as ClosedRange<UInt64>, [false, true])
   func theTargetIsMetAtVeryfast(seed: UInt64, topHasOwnScreen: Bool) {
-    for isMixed in [false, true] {
-      let run = Run(film(seed: seed), mixesSizes: isMixed, topHasOwnScreen: topHasOwnScreen, calibration: .x264Veryfast)
-      #expect(abs(run.mean(\.vmaf) - 93) < 0.7 && run.chosen[0].allSatisfy { $0.vmaf >= 88 })
-      #expect(zip(run.chosen.joined(), run.planned.joined()).allSatisfy { abs($0.vmaf - $1.vmaf) <= 1 })
-    }
+    let run = Run(film(seed: seed), topHasOwnScreen: topHasOwnScreen, calibration: .x264Veryfast)
+    #expect(abs(run.mean(\.vmaf) - 93) < 0.7 && run.chosen[0].allSatisfy { $0.vmaf >= 88 })
+    #expect(zip(run.chosen.joined(), run.planned.joined()).allSatisfy { abs($0.vmaf - $1.vmaf) <= 1 })
   }
 
   @Test func thePilotSavesEncodesInATitleOfManyChunks() {
@@ -148,37 +146,14 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
     #expect(bits(sloped) < 0.97 * bits(flat) && bits(sloped) < 0.97 * bits(even))
   }
 
-  @Test func aSoftShotIsBetterOffSmaller() {
-    let (soft, sharp) = (TrueShot(kbps: 1500, loss: 5, blur: 0), TrueShot(kbps: 400, loss: 4, blur: 30))
-    let shots = [soft, sharp, soft, sharp]
-    let (mixed, even) = (Run(shots, target: 85, floor: 30, mixesSizes: true), Run(shots, target: 85, floor: 30))
-    #expect(mixed.chosen[0].map { $0.size > 0 } == [false, false, true, false])
-    #expect(mixed.chosen.enumerated().allSatisfy { rung, shots in shots.allSatisfy { $0.size >= rung } })
-    func bits(_ run: Run) -> Double { run.mean(\.kbps) * exp(0.06 * (85 - run.mean(\.vmaf))) }
-    #expect(bits(mixed) < 0.97 * bits(even))
-    #expect(Run(shots, mixesSizes: true).chosen[0].allSatisfy { $0.size == 0 })
-  }
-
-  @Test func aTopRungWithItsOwnScreenTakesNoSmallerShots() {
+  @Test func belowATopRungWithItsOwnScreenTheNextHasTheTarget() {
     let shots = Array(repeating: TrueShot(kbps: 1500, loss: 5, blur: 0), count: 4)
-    #expect(Run(shots, target: 85, floor: 30, mixesSizes: true).chosen[0].contains { $0.size > 0 })
-    let run = Run(shots, target: 85, floor: 30, mixesSizes: true, topHasOwnScreen: true)
-    #expect(run.chosen[0].allSatisfy { $0.size == 0 })
+    let run = Run(shots, target: 85, floor: 30, topHasOwnScreen: true)
     #expect(run.mean(\.kbps, rung: 1) <= 0.7 * run.mean(\.kbps) && run.mean(\.vmaf, rung: 1) < 86)
   }
 
-  @Test func aTwinKeepsTextSharpWithItsRungsBits() {
-    let (text, soft) = (TrueShot(kbps: 200, loss: 2, blur: 30), TrueShot(kbps: 2000, loss: 6, blur: 1))
-    let run = Run([text, soft, text, soft], mixesSizes: true, twins: 1)
-    let (rung, twin) = (1, Run.sizes.count)
-    #expect(run.chosen[twin].map { $0.size == 0 } == [true, false, true, false])
-    #expect(abs(run.mean(\.kbps, rung: twin) / run.mean(\.kbps, rung: rung) - 1) < 0.2)
-    #expect(run.mean(\.vmaf, rung: twin) > run.mean(\.vmaf, rung: rung) + 4)
-  }
-
   @Test func anEncodeThatCostsFarMoreThanPlannedIsNotTaken() {
-    var goal = Goal(target: 93, floor: 30, isPerShot: true, factors: 14...42, mixesSizes: false)
-    goal.overrunLimit = .topSize
+    let goal = Goal(target: 89, floor: 30, isPerShot: true, factors: 14...42)
     let search = LadderSearch(sizes: Run.sizes, goal: goal)
     let probes = [Point(factor: 26, kbps: 900, vmaf: 88, size: 0), Point(factor: 23, kbps: 3000, vmaf: 90, size: 0)]
     let shot = LadderSearch.Subject(seconds: 2, spatial: 9, temporal: 1, continues: false, probes: [probes, [], []])
@@ -188,8 +163,7 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
   }
 
   @Test func aBitrateThatFallsSlowlyDoesNotEndTheSearchBelowThePlan() throws {
-    var goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42, mixesSizes: false)
-    goal.overrunLimit = .topSizeBeyondFirstProbe
+    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42)
     let search = LadderSearch(sizes: Run.sizes, goal: goal, calibration: .x264Veryfast)
     let probes = [Point(factor: 26, kbps: 700, vmaf: 98, size: 0), Point(factor: 34, kbps: 280, vmaf: 91, size: 0)]
     let shot = LadderSearch.Subject(seconds: 4, spatial: 8, temporal: 3, continues: false, probes: [probes, [], []])
@@ -198,7 +172,7 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
   }
 
   @Test func aScoreThatCannotRiseIsNotChased() {
-    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42, mixesSizes: false)
+    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42)
     let search = LadderSearch(sizes: Run.sizes, goal: goal)
     let probes = [Point(factor: 26, kbps: 250, vmaf: 96.5, size: 0), Point(factor: 20, kbps: 500, vmaf: 97, size: 0)]
     let shot = LadderSearch.Subject(seconds: 4, spatial: 8, temporal: 0, continues: false, probes: [probes, [], []])
@@ -209,7 +183,7 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
 
   /// The probes of one shot, from a first one at factor 28.
   private func probes(of truth: TrueShot, planned: Point) -> [Point] {
-    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42, mixesSizes: false)
+    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42)
     var shot = LadderSearch.Subject(
       seconds: 2, spatial: 8, temporal: 1, continues: false, probes: [[truth.encode(28, rung: 0)], [], []])
     while let factor = LadderSearch(sizes: Run.sizes, goal: goal).nextFactor(of: shot, rung: 0, planned: planned) {
@@ -236,8 +210,8 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
 
   @Test func aTargetOutOfReachIsNotChasedWithAllBits() {
     let curve = curve([TrueShot(kbps: 600, loss: 5, blur: 9).encode(20, rung: 0)])
-    let goal = Goal(target: 99, floor: 0, isPerShot: true, factors: 14...42, mixesSizes: false)
-    let search = RungSearch([[curve]], seconds: [2], caps: [3500], floor: 0, goal: goal)
+    let goal = Goal(target: 99, floor: 0, isPerShot: true, factors: 14...42)
+    let search = RungSearch([curve], seconds: [2], caps: [3500], floor: 0, goal: goal)
     #expect((15...19).contains(search.trajectory(at: search.price(forTarget: 99))[0].factor))
   }
 
