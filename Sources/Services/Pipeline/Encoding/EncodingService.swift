@@ -237,9 +237,4 @@ public final class EncodingService: Service {
     }
     return items
   }
-
-  public func migrate(_ migration: Format1Migration) async throws {
-    guard let table = migration.retiredTables["encode_jobs"] else { return }
-    try await Format1Jobs(session: migration.session, clock: world.clock).copy(from: table, options: migration.options)
-  }
 }

@@ -112,6 +112,9 @@ public enum JobPlan: Sendable {
       self = json?["restarted"]?.bool == true ? .restarted : .current
     }
   }
+
+  /// The ends of tasks are written with small ranks as their timestamps. A restart deletes all ranks up to this one.
+  var baseRank: Int64 { self == .restarted ? 100 : 0 }
 }
 
 public struct JobRecord: Hashable, Sendable {

@@ -3,7 +3,6 @@
 import Web
 
 extension JobStore {
-  /// The jobs come before the assignments, so that a migration from format 1 drops them last.
   static let tables = [
     ServiceTable(
       "marquee.encode_jobs",
@@ -20,8 +19,7 @@ extension JobStore {
       recipe TEXT STATIC, priority INT STATIC, paused BOOLEAN STATIC, given_up TEXT STATIC, result TEXT, chunks INT,
       frames INT, began_at TIMESTAMP, source_path TEXT STATIC, source_version TEXT STATIC, source_bytes BIGINT STATIC,
       next_tasks TEXT, cpu_ms BIGINT, PRIMARY KEY ((job_id), task))
-      """,
-      isFormat1: { $0.contains("attempt_id") && !$0.contains("task") }),
+      """),
     ServiceTable(
       "marquee.open_encode_jobs",
       """
@@ -47,8 +45,7 @@ extension JobStore {
       "Each worker's tasks.",
       """
       (worker TEXT, job_id UUID, task INT, attempt_id UUID, PRIMARY KEY ((worker), job_id, task))
-      """,
-      isFormat1: { $0.contains("attempt_id") && !$0.contains("task") }),
+      """),
     ServiceTable(
       "marquee.encode_workers",
       "The workers and their load.",

@@ -281,7 +281,9 @@ final class JobStore {
 
   /// A task has made its piece. The attempt's number is the fence of its lease, and the write's timestamp: what a
   /// worker writes whose task was given to another does not replace that one's, however late it comes.
-  func finish(_ task: TaskID, attempt: Int, with result: TaskResult) async throws(QueryFailure) {
+  func finish(_ task: TaskID, attempt: Int, with result: TaskResult, plan: JobPlan = .current)
+    async throws(QueryFailure)
+  {
     func done(_ number: Int, piece: String, chunks: Int = 0, next: NextTasks? = nil) -> SimpleStatement {
       let values: [CQLValue] = [.text(TaskState.done.rawValue), .text(piece), .int(chunks)]
       return SimpleStatement(
@@ -289,10 +291,10 @@ final class JobStore {
           + " WHERE job_id = ? AND task = ?",
         values + (next.map { [.text($0.text)] } ?? []) + [.uuid(task.job), .int(number)])
     }
-    _ = try await session.execute(
-      result.spared.map { done($0, piece: "") }, timestampMicroseconds: Int64(Self.doneRank))
+    let rank = plan.baseRank + Self.doneRank
+    _ = try await session.execute(result.spared.map { done($0, piece: "") }, timestampMicroseconds: rank)
     let own = done(task.number, piece: result.piece.name, chunks: result.chunks, next: result.next)
-    _ = try await session.execute([own], timestampMicroseconds: Int64(Self.doneRank + attempt))
+    _ = try await session.execute([own], timestampMicroseconds: rank + Int64(attempt))
   }
 
   /// - Parameter beganAt: in milliseconds since the Unix epoch.
@@ -301,7 +303,7 @@ final class JobStore {
   }
 
   /// Above those of `failed` and `held`.
-  private static let doneRank = 3
+  private static let doneRank: Int64 = 3
 
   /// The attempt failed in a way that another may not, or nobody can work on it now: the task is free again.
   func release(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
@@ -341,14 +343,14 @@ final class JobStore {
   }
 
   /// Keeps an encode for an editor. Older than "done", as "failed" is: no second attempt undoes an overruling.
-  func hold(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
+  func hold(_ title: Publication, _ task: TaskID, plan: JobPlan = .current) async throws(QueryFailure) {
     _ = try await session.execute(
       "INSERT INTO marquee.held_encodes (job_id, publication) VALUES (?, ?)", [.uuid(task.job), .text(title.json.text)])
     let statement = SimpleStatement(
       "UPDATE marquee.encode_jobs SET quality = ? WHERE job_id = ? AND task = ?",
       [.text(title.quality.text), .uuid(task.job), .int(task.number)])
-    _ = try await session.execute([statement], timestampMicroseconds: 2)
-    try await end(task, as: .held, rank: 2)
+    _ = try await session.execute([statement], timestampMicroseconds: plan.baseRank + 2)
+    try await end(task, as: .held, rank: plan.baseRank + 2)
   }
 
   /// What a job that is held would publish.

@@ -159,10 +159,11 @@ final class TaskWorker {
     switch result {
     case .success(nil): break
     case .success(.result(let result)):
-      try await store.finish(task, attempt: job.tasks[task.number].attempt?.number ?? 0, with: result)
+      let number = job.tasks[task.number].attempt?.number ?? 0
+      try await store.finish(task, attempt: number, with: result, plan: job.plan)
     case .success(.title(let publication)) where publication.isHeld:
       try await failDubs(waitingFor: job, whichHolds: publication)
-      try await store.hold(publication, task)
+      try await store.hold(publication, task, plan: job.plan)
       logger.warning("encode held by QC", ["job": job.id.description, "video": job.videoID])
       await uploads.remove(usedBy: job)
     case .success(.title(let publication)):
