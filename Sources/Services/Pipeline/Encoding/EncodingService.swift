@@ -84,7 +84,7 @@ public final class EncodingService: Service {
   public func start() {
     precondition(task == nil, "the encoding service was started twice")
     world.jobs.register(Self.jobName)
-    task = world.spawner.spawn { await self.runRounds() }
+    task = world.spawner.spawn { await OutagePolicy.acceptingOneReplica { await self.runRounds() } }
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
@@ -127,12 +127,18 @@ public final class EncodingService: Service {
 
   public var jobs: [BackgroundJob] {
     upkeep.backgroundJobs(scrubbingEvery: options.scrubInterval) + [
-      BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
-      BackgroundJob("publish_tracks", every: Self.roundPause) { _ in try await self.trackUpdater.round() },
+      BackgroundJob("replicate_media", every: Self.roundPause, acceptsOneReplica: true) { _ in
+        try await self.holdings.keep()
+      },
+      BackgroundJob("publish_tracks", every: Self.roundPause, acceptsOneReplica: true) { _ in
+        try await self.trackUpdater.round()
+      },
       BackgroundJob("detect_markers", every: .seconds(5), isPausable: true) { round in
         try await self.detection.run(round, isWorker: self.worker.takesTasks)
       },
-      BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.context.pieces.sweep() },
+      BackgroundJob("sweep_encode_pieces", every: Self.failurePause, acceptsOneReplica: true) { _ in
+        try await self.context.pieces.sweep()
+      },
     ]
   }
 

@@ -385,10 +385,11 @@ final class JobStore {
     _ = try await session.execute([outcome], timestampMicroseconds: rank)
   }
 
-  /// Replaces the tasks of a job that ended before the cutoff by their summary, in one atomic write.
+  /// Replaces the tasks of a job that ended before the cutoff by their summary, in one atomic write. It runs in a
+  /// background job, so the read throws without a quorum.
   func removeTasks(of id: UUID, endedBefore cutoff: Int64) async throws(QueryFailure) {
     guard (TimeUUIDs.milliseconds(of: id) ?? 0) < cutoff, let job = try await job(id), job.isOver,
-      job.tasks.count > 1, job.lastHeardAt < cutoff, !RequestContext.hasLackedQuorum
+      job.tasks.count > 1, job.lastHeardAt < cutoff
     else { return }
     let task = job.summary
     _ = try await session.execute(

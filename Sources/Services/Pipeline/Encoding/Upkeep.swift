@@ -42,7 +42,8 @@ final class Upkeep {
 
   func backgroundJobs(scrubbingEvery interval: Duration) -> [BackgroundJob] {
     [
-      BackgroundJob("scrub_media", every: min(interval, .seconds(600)), isPausable: true) { _ in
+      BackgroundJob("scrub_media", every: min(interval, .seconds(600)), isPausable: true, acceptsOneReplica: true) {
+        _ in
         try await self.scrub(ifOlderThan: interval)
       },
       BackgroundJob("collect_media", every: Self.collectPause, isPausable: true) { _ in try await self.collectInTurn()
