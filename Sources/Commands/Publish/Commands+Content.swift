@@ -34,18 +34,14 @@ extension Command {
       ("cancel", "cancelled", "Cancels an encode job."),
     ]
     return states.map { word, state, summary in
-      Command.remote(["job", word], summary, positions: ["JOB"]) {
-        try change($0, .put, "steering", SteeringRequest(state: state).json)
-      }
+      Command.remote(["job", word], summary, positions: ["JOB"]) { try steer($0, SteeringRequest(state: state)) }
     } + [
       .remote(["job", "priority"], "Sets an encode job's priority, from 0 to 9.", positions: ["JOB", "N"]) {
-        let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
-        return try change($0, .put, "steering", SteeringRequest(priority: priority).json)
+        try steer($0, SteeringRequest(priority: $0.integer(word: 1, called: "N", in: JobRecord.priorities)))
       },
       .remote(["job", "wait"], "Shows an encode job's progress until it has ended.", positions: ["JOB"], waitForJob),
-      .remote(["job", "retry"], "Continues a failed encode job from its finished tasks.", positions: ["JOB"]) {
-        try change($0, .post, "retry", nil)
-      },
+      JobRoutes.retry.command(
+        "the job", summary: "Continues a failed encode job from its finished tasks.", positions: ["JOB"], changeJob),
     ]
   }
 
@@ -76,15 +72,12 @@ extension Command {
       .remote(
         ["upload", "discard"], "Deletes what has arrived of your interrupted upload.", positions: ["UPLOAD"],
         discardUpload),
-      .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
-        let client = try APIClient(arguments)
-        let page = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0) }
-        return CommandResult(page, ContentText.jobs(APIList<EncodeJob>(response: page).items))
+      JobRoutes.list.command("the jobs", summary: "Lists recent encode jobs with their QC findings and errors.") {
+        let page = try $0.send()
+        return CommandResult(page.json, ContentText.jobs(page.value.items))
       },
-      .remote(
-        ["overrule"], "Publishes an encode that QC has put on hold.", positions: ["JOB"],
-        options: [OptionRule(name: "--reason", value: "TEXT", help: "Why the encode is acceptable.", isRequired: true)]
-      ) { try change($0, .post, "overruling", OverrulingRequest(reason: $0.text("--reason") ?? "").json) },
+      JobRoutes.overrule.command(
+        "the job", summary: "Publishes an encode that QC has put on hold.", positions: ["JOB"], changeJob),
       .remote(
         ["report"], "Shows a title's renditions, bitrate savings and report URL.", positions: ["ID"],
         options: [OptionRule(name: "--output", value: "FILE", help: "Saves the HTML report to this file.")], report),
@@ -100,7 +93,7 @@ extension Command {
     let (client, id) = (try APIClient(arguments), arguments.words[0])
     if let problem = VideoID.problem(with: id) { throw UsageFailure(message: "\(id): \(problem)") }
     return try RealLoop.run { world in
-      let title = try await client.get("/api/v1/videos/\(id)/encoding", "the title", world: world)
+      let title = try await TitleTracks(videoID: id, watch: EncodeWatch(client: client, world: world)).encoding()
       guard let page = TitleEncoding(response: title).report?.pageURL else {
         throw CommandFailure("\(id) was encoded by a release that wrote no reports; encode it again")
       }
@@ -124,12 +117,12 @@ extension Command {
     let id = try jobID(arguments)
     let client = try APIClient(arguments)
     let job = try RealLoop.run { world in
-      let watch = EncodeWatch(client: client, world: world, status: StatusLine())
+      let watch = EncodeWatch(client: client, world: world)
       defer { watch.status.finish() }
       try await watch.wait(for: "\(id)", encoding: "the source")
-      return try await client.get("/api/v1/encodes/\(id)", "the job", world: world)
+      return try await JobRoutes.read.call("\(id)").send("the job", through: client, world: world)
     }
-    return CommandResult(job, lines: ["published as \(EncodeJob(response: job).videoID)"])
+    return CommandResult(job.json, lines: ["published as \(job.value.videoID)"])
   }
 
   private static func discardUpload(_ arguments: Arguments) throws -> CommandResult {
@@ -145,19 +138,15 @@ extension Command {
     return CommandResult(.object(["upload_id": .string("\(id)")]), lines: ["nothing is left of upload \(id)"])
   }
 
-  /// Sends something to a part of a job, and shows the job.
-  private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON?) throws
-    -> CommandResult
-  {
-    let id = try jobID(arguments)
-    let client = try APIClient(arguments)
-    let job = try RealLoop.run { world in
-      let request = FetchRequest(
-        method, client.url("/api/v1/encodes/\(id)/\(part)"),
-        headers: client.headers(world, type: "application/json"), body: .bytes(body?.utf8 ?? []))
-      return try await client.send(request, "the job", world: world)
-    }
-    return CommandResult(job, ContentText.jobs([EncodeJob(response: job)]))
+  private static func steer(_ arguments: Arguments, _ request: SteeringRequest) throws -> CommandResult {
+    let job = try JobRoutes.steer.call("\(try jobID(arguments))", input: request).send("the job", arguments)
+    return CommandResult(job.json, ContentText.jobs([job.value]))
+  }
+
+  private static func changeJob(_ given: OperationArguments<some APIObject, EncodeJob>) throws -> CommandResult {
+    _ = try jobID(given.arguments)
+    let job = try given.send()
+    return CommandResult(job.json, ContentText.jobs([job.value]))
   }
 }
 

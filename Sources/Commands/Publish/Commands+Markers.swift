@@ -11,15 +11,15 @@ import Web
 extension Command {
   static var markerCommands: [Command] {
     [
-      .remote(
-        ["marker", "list"], "Lists the markers and proposals of a film, an episode or a series.", positions: ["ID"],
-        listMarkers),
-      .remote(
-        ["marker", "detect"], "Queues a published series or episode for the detection of intros and credits.",
+      MarkerRoutes.list.command(
+        "the title", summary: "Lists the markers and proposals of a film, an episode or a series.", positions: ["ID"]
+      ) { try listMarkers($0.arguments) },
+      MarkerRoutes.detect.command(
+        "the title", summary: "Queues a published series or episode for the detection of intros and credits.",
         positions: ["ID"], notes: "New episodes are queued automatically. marquee marker list shows the results."
-      ) { arguments in
-        _ = try title(.post, arguments, at: "/marker-detection")
-        return try listMarkers(arguments)
+      ) {
+        try $0.send()
+        return try listMarkers($0.arguments)
       },
       .remote(
         ["marker", "accept"], "Publishes a proposed or dismissed marker.", positions: ["EPISODE", "KIND"],
@@ -37,14 +37,15 @@ extension Command {
     guard ["intro", "credits"].contains(kind) else {
       throw UsageFailure(message: "KIND must be intro or credits; not \(kind)")
     }
-    _ = try title(.put, arguments, .object(["is_accepted": .bool(isAccepted)]), at: "/markers/\(kind)")
+    let decision = MarkerDecision(isAccepted: isAccepted)
+    try MarkerRoutes.decide.call(arguments.words[0], kind, input: decision).send("the title", arguments)
     return try listMarkers(arguments)
   }
 
   private static func listMarkers(_ arguments: Arguments) throws -> CommandResult {
-    let answer = try title(.get, arguments, at: "/markers")
+    let answer = try MarkerRoutes.list.call(arguments.words[0]).send("the title", arguments)
     var rows: [[String]] = []
-    for video in APIList<VideoMarkers>(response: answer).items {
+    for video in answer.value.items {
       let names = [video.episode ?? "", video.videoID]
       for listed in video.markers {
         let from = clockText(microseconds: listed.marker.fromMilliseconds * 1000)
@@ -58,6 +59,6 @@ extension Command {
       }
     }
     let columns = ["episode", "id", "kind", "from", "to", "state"]
-    return CommandResult(answer, TextTable.text(columns, rows, orElse: "this title has no encoded video yet"))
+    return CommandResult(answer.json, TextTable.text(columns, rows, orElse: "this title has no encoded video yet"))
   }
 }

@@ -103,7 +103,7 @@ extension Command {
     if let problem = VideoID.problem(with: id) { throw UsageFailure(message: "\(id): \(problem)") }
     let client = try APIClient(arguments)
     return try RealLoop.run { world in
-      let tracks = TitleTracks(videoID: id, watch: EncodeWatch(client: client, world: world, status: StatusLine()))
+      let tracks = TitleTracks(videoID: id, watch: EncodeWatch(client: client, world: world))
       defer { tracks.watch.status.finish() }
       let changed = try await change(tracks, TitleEncoding(response: try await tracks.encoding()))
       if changed != nil { try await tracks.waitUntilPublished() }

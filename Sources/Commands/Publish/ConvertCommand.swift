@@ -27,8 +27,6 @@ struct ConvertCommand {
   private var converted: [String] = []
   private var unchanged: [String] = []
   private var failed: [String] = []
-  private var client: APIClient { watch.client }
-  private var world: World { watch.world }
 
   private init(watch: EncodeWatch) { self.watch = watch }
 
@@ -40,9 +38,9 @@ struct ConvertCommand {
     if isDryRun, id != nil { throw UsageFailure(message: "--dry-run needs --all") }
     let client = try APIClient(arguments)
     return try RealLoop.run { world in
-      let status = StatusLine()
-      defer { status.finish() }
-      var command = ConvertCommand(watch: EncodeWatch(client: client, world: world, status: status))
+      let watch = EncodeWatch(client: client, world: world)
+      defer { watch.status.finish() }
+      var command = ConvertCommand(watch: watch)
       if let id { return try await command.convert(id) }
       let ids = try await command.unconvertedTitles()
       var result = CommandResult(.object(["video_ids": .strings(ids)]), lines: ids)
@@ -56,9 +54,7 @@ struct ConvertCommand {
     var ids: [String] = []
     var page = UnconvertedTitles.blank
     repeat {
-      let url = client.url(UnconvertedTitles.path + (page.nextAfter.map { "?after=\($0)" } ?? ""))
-      let request = FetchRequest(.get, url, headers: client.headers(world))
-      page = UnconvertedTitles(response: try await client.sendRetrying(request, "the titles", world: world))
+      page = try await watch.sendRetrying(ConversionRoutes.list.call(query: ["after": page.nextAfter]), "the titles")
       ids += page.videoIDs
     } while page.nextAfter != nil
     return ids.sorted()
@@ -99,9 +95,8 @@ struct ConvertCommand {
 
   /// Nil if the title needs no job.
   private mutating func start(_ id: String) async throws -> EncodeJob? {
-    let request = FetchRequest(.post, client.url("/api/v1/videos/\(id)/conversion"), headers: client.headers(world))
-    let answer = try await client.sendRetrying(request, id, world: world)
-    guard answer == .null else { return EncodeJob(response: answer) }
+    let job = try await watch.sendRetrying(ConversionRoutes.convert.call(id), id)
+    guard job.id.isEmpty else { return job }
     unchanged.append(id)
     return nil
   }

@@ -87,7 +87,7 @@ struct EncodeCommand {
 
   func run() throws -> CommandResult {
     try RealLoop.run { world in
-      let watch = EncodeWatch(client: client, world: world, status: StatusLine())
+      let watch = EncodeWatch(client: client, world: world)
       let status = watch.status
       defer { status.finish() }
       let tracks = TitleTracks(videoID: videoID, watch: watch)
@@ -157,8 +157,8 @@ struct EncodeCommand {
   /// It also shows, before a long upload, whether the node takes jobs at all.
   private func warnOfOtherJob(_ watch: EncodeWatch) async throws {
     do {
-      let listed = try await client.get("/api/v1/encodes", "encoding", world: watch.world)[EncodeJob.listName]?.array
-      let open = (listed ?? []).map { EncodeJob(response: $0) }.filter { !ContentText.isOver($0) }
+      let listed = try await JobRoutes.list.call().send("encoding", through: client, world: watch.world)
+      let open = listed.value.items.filter { !ContentText.isOver($0) }
       guard let other = open.first(where: { $0.videoID == videoID && $0.recipe.dub == nil }) else { return }
       watch.status.say("\(videoID) is being encoded already, and this starts a second job. To stop the first, run")
       watch.status.say("  marquee job cancel \(other.id)")

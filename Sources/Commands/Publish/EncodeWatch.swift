@@ -5,30 +5,37 @@ import CLI
 import Connect
 import Encoding
 import LocalSystem
+import Web
 import World
 
 struct EncodeWatch {
   static let pollInterval = Duration.milliseconds(500)
+  /// The job lives in the store, not in this connection: a node that restarts is asked again.
+  private static let patience = Duration.seconds(15)
 
   let client: APIClient
   let world: World
-  let status: StatusLine
+  var status = StatusLine()
+
+  /// For a call that does no harm twice: it is sent again while its node is down or busy.
+  @discardableResult
+  func sendRetrying<Output: APIObject>(_ call: OperationCall<some APIObject, Output>, _ what: String) async throws
+    -> Output
+  {
+    Output(response: try await client.sendRetrying(call.request(from: client, world: world), what, world: world))
+  }
 
   /// - Parameter path: names the source in messages.
   func wait(for job: String, encoding path: String) async throws {
-    var unanswered = 0
     var percent = 0
     var lastReason: String?
-    var delay = RetryDelay()
-    while true {
-      var pause = Self.pollInterval
+    var busyDelay = RetryDelay()
+    _ = try await Poller(world, every: Self.pollInterval, patience: Self.patience).wait { () -> EncodeJob? in
       do {
-        let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
-        unanswered = 0
-        delay.reset()
-        let found = EncodeJob(response: answer)
+        let found = try await JobRoutes.read.call(job).send("the job's state", through: client, world: world).value
+        busyDelay.reset()
         percent = found.progressPercent
-        if try report(found, path) { return }
+        if try report(found, path) { return found }
         if let reason = found.reason, reason != lastReason {
           status.say("a task will be tried again: \(reason)")
           lastReason = reason
@@ -36,14 +43,9 @@ struct EncodeWatch {
       } catch let failure as CommandFailure where failure.problem == "busy" {
         // A film takes hours, and its job continues while the node sheds load.
         status.show("waiting for a busy node", percent: percent)
-        pause = delay.next(world.entropy, retryAfter: failure.retryAfter)
-      } catch let failure as CommandFailure {
-        // The job lives in the store, not in this connection: a node that restarts is asked again.
-        unanswered += 1
-        if unanswered > 8 || failure.status == APIClient.finalStatus { throw failure }
-        pause = delay.next(world.entropy, retryAfter: failure.retryAfter)
+        try await world.spawner.sleep(busyDelay.next(world.entropy, retryAfter: failure.retryAfter))
       }
-      try await world.spawner.sleep(pause)
+      return nil
     }
   }
 

@@ -1,6 +1,7 @@
 // The file that a job is to encode, as a command was given it, and the request that creates that job.
 
 import Base
+import Connect
 import Encoding
 import LocalSystem
 import World
@@ -66,12 +67,9 @@ struct JobSource {
     body.uploadID = try await upload?.run()
     if location == .bucket { body.sourceKey = path }
     if location == .sharedFolder { body.sourcePath = path }
-    let client = watch.client
-    let key = FetchHeader("Idempotency-Key", "\(watch.world.entropy.uuid())")
-    let request = FetchRequest(
-      .post, client.url("/api/v1/encodes"), headers: client.headers(watch.world, type: "application/json") + [key],
-      body: .request(body))
-    let job = EncodeJob(response: try await client.sendRetrying(request, "the job", world: watch.world))
+    var call = JobRoutes.create.call(input: body)
+    call.isOnce = true
+    let job = try await call.send("the job", through: watch.client, world: watch.world).value
     guard !job.id.isEmpty else { throw CommandFailure("the node's response has no job_id") }
     return job
   }

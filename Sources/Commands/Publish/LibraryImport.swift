@@ -43,6 +43,7 @@ final class LibraryImport {
   private var problems: [JSON] = []
   /// The ids that an earlier release may have given the titles, by their present ids.
   private var formerIDs: [String: String] = [:]
+  private var watch: EncodeWatch { EncodeWatch(client: client, world: world, status: status) }
 
   private init(client: APIClient, world: World, _ arguments: Arguments) {
     self.client = client
@@ -193,13 +194,12 @@ final class LibraryImport {
 
   private func readJobs() async throws {
     jobs = [:]
-    var query = ""
-    while let answer = try await send(.get, "/api/v1/encodes\(query)", "the jobs") {
-      let page = APIList<EncodeJob>(response: answer).items
-      guard let last = page.last else { return }
+    var last: String?
+    repeat {
+      let page = try await watch.sendRetrying(JobRoutes.list.call(query: ["before": last]), "the jobs").items
       jobs.merge(page.map { ($0.uploadID, $0) }) { newer, _ in newer }
-      query = "?before=\(last.id)"
-    }
+      last = page.last?.id
+    } while last != nil
   }
 
   private func queue(_ video: LibraryVideo, id: String, name: String?) async throws {
@@ -213,7 +213,7 @@ final class LibraryImport {
         return report(video.path, "its encode failed: \(job.reason ?? ""); retry with --replace")
       }
     }
-    let tracks = TitleTracks(videoID: id, watch: EncodeWatch(client: client, world: world, status: status))
+    let tracks = TitleTracks(videoID: id, watch: watch)
     let removed = video.subtitles.isEmpty ? [] : try await tracks.removedTracks()
     for subtitles in video.subtitles {
       let track = subtitles.track
@@ -221,8 +221,9 @@ final class LibraryImport {
       guard tracks.accepts(file, as: .subtitles(track), removed: removed) else { continue }
       try await reporting(file) {
         if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
-        let route = "/api/v1/videos/\(id)/subtitles/\(track.name)?publish=next_encode"
-        try await send(.put, route, "the subtitles", body: body(file))
+        var call = tracks.upload(file, as: track, isForNextEncode: true)
+        call.body = try body(file)
+        try await watch.sendRetrying(call, "the subtitles")
       }
     }
     try await self.upload(video.path, of: id, as: upload)
@@ -230,8 +231,9 @@ final class LibraryImport {
     job.videoID = id
     job.uploadID = UUID(upload)
     job.title = name
-    let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?.id ?? ""))
-    try await send(.post, "/api/v1/encodes", "the job", body: .request(job), headers: [key])
+    var call = JobRoutes.create.call(input: job)
+    call.headers = [FetchHeader("Idempotency-Key", upload + (jobs[upload]?.id ?? ""))]
+    try await watch.sendRetrying(call, "the job")
     counts.queued += 1
   }
 

@@ -17,18 +17,24 @@ struct TitleTracks {
   let watch: EncodeWatch
   private var client: APIClient { watch.client }
   private var world: World { watch.world }
-  private var route: String { "/api/v1/videos/\(videoID)" }
 
-  func encoding() async throws -> JSON { try await client.get("\(route)/encoding", "the title", world: world) }
+  func encoding() async throws -> JSON {
+    try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
+  }
 
   /// - Parameter isForNextEncode: they may belong to another cut than the published one.
   func send(subtitles path: String, as track: SubtitleTrack, isForNextEncode: Bool) async throws {
     let note = try track.encodingNote(ofFile: path)
-    let request = FetchRequest(
-      .put, client.url("\(route)/subtitles/\(track.name)" + (isForNextEncode ? "?publish=next_encode" : "")),
-      headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: path))
-    _ = try await client.sendRetrying(request, path, world: world)
+    try await watch.sendRetrying(upload(path, as: track, isForNextEncode: isForNextEncode), path)
     watch.status.say("subtitles \(track.name) from \(path)" + (note.map { ": \($0)" } ?? ""))
+  }
+
+  func upload(_ path: String, as track: SubtitleTrack, isForNextEncode: Bool) -> OperationCall<NoContent, NoContent> {
+    let query = ["publish": isForNextEncode ? SubtitleFiles.nextEncode : nil]
+    var call = SubtitleFiles.upload.call(videoID, track.name, query: query)
+    call.body = .file(absolutePath: path)
+    call.headers = [FetchHeader("Content-Type", "application/octet-stream")]
+    return call
   }
 
   /// - Returns: its job's ID.
@@ -50,21 +56,17 @@ struct TitleTracks {
   }
 
   func remove(_ track: TitleTrack) async throws {
-    let url = client.url("\(route)/\(track.type)/\(track.name)")
-    _ = try await client.sendRetrying(
-      FetchRequest(.delete, url, headers: client.headers(world)), track.name, world: world)
+    let operation = if case .audio = track { TrackRoutes.removeAudio } else { SubtitleFiles.remove }
+    try await watch.sendRetrying(operation.call(videoID, track.name), track.name)
   }
 
   func undoRemoval(of track: TitleTrack) async throws {
-    let url = client.url("\(route)/removed-tracks/\(track.type)/\(track.name)")
-    _ = try await client.sendRetrying(
-      FetchRequest(.delete, url, headers: client.headers(world)), track.name, world: world)
+    try await watch.sendRetrying(TrackRoutes.restore.call(videoID, track.type, track.name), track.name)
   }
 
   func removedTracks() async throws -> [TitleTrack] {
-    let request = FetchRequest(.get, client.url("\(route)/removed-tracks"), headers: client.headers(world))
-    let answer = try await client.sendRetrying(request, "the removed tracks", world: world)
-    return APIList<RemovedTrack>(response: answer).items.compactMap { TitleTrack(type: $0.type, name: $0.track) }
+    let removed = try await watch.sendRetrying(TrackRoutes.removed.call(videoID), "the removed tracks")
+    return removed.items.compactMap { TitleTrack(type: $0.type, name: $0.track) }
   }
 
   /// Whether a file beside the source is to be added. If not, the editor is told why.
@@ -77,25 +79,26 @@ struct TitleTracks {
 
   /// The subtitles that the title's next encode will have, besides those of its source.
   func uploadedSubtitles() async throws -> [TitleTrack] {
-    let answer = try await client.get("\(route)/subtitles", "the subtitles", world: world)
-    return UploadedSubtitles(response: answer).tracks.compactMap { TitleTrack(type: "subtitles", name: $0) }
+    let uploaded = try await SubtitleFiles.list.call(videoID).send("the subtitles", through: client, world: world)
+    return uploaded.value.tracks.compactMap { TitleTrack(type: "subtitles", name: $0) }
   }
 
   func pendingChanges() async throws -> [PendingTrackChange] {
-    APIList(response: try await client.get("\(route)/track-changes", "the changes", world: world)).items
+    try await TrackRoutes.changes.call(videoID).send("the changes", through: client, world: world).value.items
   }
 
   func waitUntilPublished() async throws {
-    let deadline = world.clock.now + Self.patience
-    while let change = try await pendingChanges().first {
-      if change.problem != nil || world.clock.now > deadline {
-        throw CommandFailure(
-          "the change of \(change.type) \(change.track) is queued, but not published yet"
-            + (change.problem.map { ": \($0)" } ?? "")
-            + "\n  The nodes keep trying. Follow it with marquee track list \(videoID)")
-      }
+    var waiting: PendingTrackChange?
+    try await Poller(world, every: EncodeWatch.pollInterval).wait(within: Self.patience) {
+      waiting = try await pendingChanges().first
+      guard let change = waiting, change.problem == nil else { return true }
       watch.status.show("publishing \(change.type) \(change.track)", percent: 0)
-      try await world.spawner.sleep(EncodeWatch.pollInterval)
+      return false
     }
+    guard let change = waiting else { return }
+    throw CommandFailure(
+      "the change of \(change.type) \(change.track) is queued, but not published yet"
+        + (change.problem.map { ": \($0)" } ?? "")
+        + "\n  The nodes keep trying. Follow it with marquee track list \(videoID)")
   }
 }

@@ -57,18 +57,17 @@ struct EncodeInbox {
   }
 
   var routes: [Route] {
-    let noStore = (503, "Too few nodes are up.")
-    return [
+    [
       Route(
         .get, "/api/v1/encode-inbox", access: .content, priority: .browsing, operation: "encodeInbox",
         summary: "Lists the last 30 days' jobs that are held, have failed or need review, newest first.",
         query: [RouteField("before", .string, format: "uuid", isRequired: false, "The last response's next_before.")],
-        answers: [(200, "The jobs."), (400, "before is not a job_id."), noStore], result: .response(InboxPage.self)
+        answers: [(200, "The jobs.")], result: .response(InboxPage.self)
       ) { WebResponse(try await page(before: $0.query.optional("before")?.uuid())) },
       Route(
         .delete, "/api/v1/encode-inbox/{job_id:uuid}", access: .content, operation: "dismissEncode",
         summary: "Removes a job from the inbox. The job and its title do not change.",
-        answers: [(204, "The job is dismissed."), (400, "job_id is not a UUID."), (404, "No such job."), noStore]
+        answers: [(204, "The job is dismissed."), (400, "job_id is not a UUID."), (404, "No such job.")]
       ) { request in
         try await dismiss(request.parameter("job_id").uuid(), by: request.bearer?.subject ?? "")
         return WebResponse(204)

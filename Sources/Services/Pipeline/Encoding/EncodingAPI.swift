@@ -122,10 +122,8 @@ public struct SteeringRequest: APIObject, Sendable {
 }
 
 public struct OverrulingRequest: APIObject, Sendable {
-  public static let blank = Self(reason: "")
-  var reason: String
-
-  public init(reason: String) { self.reason = reason }
+  public static let blank = Self()
+  var reason = ""
 
   public mutating func list(_ field: inout APIFields) {
     field("reason", &reason, "Why the encode is acceptable, in at most 1000 bytes.") { try $0.text(maxBytes: 1000) }

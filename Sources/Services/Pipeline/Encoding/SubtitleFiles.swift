@@ -8,12 +8,12 @@ import Web
 import World
 
 /// Loop-bound.
-final class SubtitleFiles {
+public final class SubtitleFiles {
   /// Each holds a file in memory.
   private static let maxUploads = 4
   private static let maxTracks = 64
   private static let path = "/api/v1/videos/{video_id}/subtitles/{track}"
-  private static let nextEncode = "next_encode"
+  public static let nextEncode = "next_encode"
   private static let publishTimes = ["now", nextEncode]
   private static let row = "marquee.subtitles WHERE video_id = ? AND track = ?"
 
@@ -108,49 +108,44 @@ final class SubtitleFiles {
       422, "not-subtitles", "The subtitles cannot be read", reason.prefix(1).uppercased() + reason.dropFirst() + ".")
   }
 
+  public static let list = Operation<NoContent, UploadedSubtitles>(
+    .get, "/api/v1/videos/{video_id}/subtitles", access: .content, name: "subtitles",
+    summary: "Lists the subtitle tracks that were uploaded for a title.", answers: [(200, "The tracks' names.")])
+  public static let upload = Operation<NoContent, NoContent>(
+    .put, path, access: .content, name: "putSubtitles",
+    summary: "Uploads a subtitle or caption file as a track, such as en, en.forced or pt-BR.sdh.",
+    query: [
+      RouteField(
+        "encoding", .string, isRequired: false,
+        "The file's character encoding, such as windows-1251. Default: detected."),
+      RouteField(
+        "publish", .oneOf(publishTimes), isRequired: false,
+        "next_encode leaves the published title as it is, for subtitles of a new cut. Default: now."),
+    ],
+    answers: [
+      (204, "Stored, and queued for publication. A Guessed-Encoding header names an encoding that was guessed."),
+      (400, "The video ID or the track name is invalid."), (409, "The title has too many subtitle tracks."),
+      (413, "The file is larger than 2 MiB."), (422, "The file cannot be read as subtitles."),
+      (503, "Too many uploads at once, or too few nodes are up."),
+    ], maxBodyBytes: UInt64(SubtitleTrack.maxBytes), body: .binary)
+  public static let remove = Operation<NoContent, NoContent>(
+    .delete, path, access: .content, name: "removeSubtitles", summary: "Removes a subtitle track.",
+    answers: [
+      (204, "Removed, and queued for removal from the published title. Later encodes leave it out."),
+      (400, "The video ID or the track name is invalid."), (409, "The title has too many removed tracks."),
+    ])
+
   var routes: [Route] {
     [
-      Route(
-        .get, "/api/v1/videos/{video_id}/subtitles", access: .content, operation: "subtitles",
-        summary: "Lists the subtitle tracks that were uploaded for a title.",
-        answers: [(200, "The tracks' names."), (503, "Too few nodes are up.")],
-        result: .response(UploadedSubtitles.self)
-      ) { request in
-        let tracks = try await self.tracks(of: request.parameters["video_id"] ?? "")
-        return WebResponse(UploadedSubtitles(tracks: tracks.map(\.name)))
+      Self.list.route { request, _ in
+        UploadedSubtitles(tracks: try await self.tracks(of: request.parameters["video_id"] ?? "").map(\.name))
       },
-      Route(
-        .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",
-        summary: "Uploads a subtitle or caption file as a track, such as en, en.forced or pt-BR.sdh.",
-        body: .binary,
-        query: [
-          RouteField(
-            "encoding", .string, isRequired: false,
-            "The file's character encoding, such as windows-1251. Default: detected."),
-          RouteField(
-            "publish", .oneOf(Self.publishTimes), isRequired: false,
-            "next_encode leaves the published title as it is, for subtitles of a new cut. Default: now."),
-        ],
-        answers: [
-          (204, "Stored, and queued for publication. A Guessed-Encoding header names an encoding that was guessed."),
-          (400, "The video ID or the track name is invalid."),
-          (409, "The title has too many subtitle tracks."), (413, "The file is larger than 2 MiB."),
-          (422, "The file cannot be read as subtitles."),
-          (503, "Too many uploads at once, or too few nodes are up."),
-        ]
-      ) { try await self.put($0) },
-      Route(
-        .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a subtitle track.",
-        answers: [
-          (204, "Removed, and queued for removal from the published title. Later encodes leave it out."),
-          (400, "The video ID or the track name is invalid."), (409, "The title has too many removed tracks."),
-        ]
-      ) { request in
+      Self.upload.rawRoute { try await self.put($0) },
+      Self.remove.perform { request, _ in
         let (id, track) = try Self.named(by: request)
         try await self.changes.removals.recordWithinLimit(.subtitles(track), of: id)
         let deletion = SimpleStatement("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
         try await self.changes.write(deletion, isRemoval: true, .subtitles(track), of: id)
-        return WebResponse(204)
       },
     ]
   }

@@ -4,7 +4,6 @@ import Web
 
 public struct UnconvertedTitles: APIObject, Sendable {
   public static let blank = Self()
-  public static let path = "/api/v1/unconverted-videos"
   public var videoIDs: [String] = []
   public var nextAfter: String?
 

@@ -7,39 +7,34 @@ import Titles
 import Web
 
 /// Loop-bound.
-struct ConversionRoutes {
+public struct ConversionRoutes {
   let context: EncodingContext
   let manager: JobManager
 
+  public static let list = Operation<NoContent, UnconvertedTitles>(
+    .get, "/api/v1/unconverted-videos", access: .content, name: "unconvertedVideos",
+    summary: "Lists the published titles that have no avc1 ladder. Each page checks up to 100 titles.",
+    query: [RouteField("after", .string, isRequired: false, "The last response's next_after.")],
+    answers: [(200, "A page.")], priority: .browsing)
+  public static let convert = Operation<NoContent, EncodeJob>(
+    .post, "/api/v1/videos/{video_id}/conversion", access: .content, name: "convertVideo",
+    summary: "Creates an encode job that makes an avc1 ladder from a title's published video. Safe to repeat.",
+    answers: [
+      (202, "The new job, or the one that is already converting the title."),
+      (204, "The title already has an avc1 ladder."), (400, "The video ID is invalid."),
+      (404, "The title has no published encode."), (409, "The title was deleted."),
+      (503, "Too few nodes are up, or no node has fit tools."),
+    ])
+
   var routes: [Route] {
     [
-      Route(
-        .get, UnconvertedTitles.path, access: .content, priority: .browsing, operation: "unconvertedVideos",
-        summary: "Lists the published titles that have no avc1 ladder. Each page checks up to 100 titles.",
-        query: [RouteField("after", .string, isRequired: false, "The last response's next_after.")],
-        answers: [(200, "A page."), (400, "after is malformed."), (503, "Too few nodes are up.")],
-        result: .response(UnconvertedTitles.self)
-      ) { request in
+      Self.list.route { request, _ in
         let last = try request.query.optional("after")?.text()
         if let problem = last.flatMap({ VideoID.problem(with: $0) }) { throw Problem.badRequest(problem) }
-        return WebResponse(try await LadderScan(context: context).page(after: last))
+        return try await LadderScan(context: context).page(after: last)
       },
-      Route(
-        .post, "/api/v1/videos/{video_id}/conversion", access: .content, operation: "convertVideo",
-        summary: "Creates an encode job that makes an avc1 ladder from a title's published video. Safe to repeat.",
-        answers: [
-          (202, "The new job, or the one that is already converting the title."),
-          (204, "The title already has an avc1 ladder."), (400, "The video ID is invalid."),
-          (404, "The title has no published encode."), (409, "The title was deleted."),
-          (503, "Too few nodes are up, or no node has fit tools."),
-        ], result: .response(EncodeJob.self)
-      ) { request in
-        guard let job = try await job(request.ids.time, converting: TrackRoutes.videoID(in: request)) else {
-          return WebResponse(204)
-        }
-        var response = WebResponse(job.shown, status: 202)
-        response.head.add("Location", "/api/v1/encodes/\(job.id)")
-        return response
+      Self.convert.rawRoute {
+        try await job($0.ids.time, converting: TrackRoutes.videoID(in: $0))?.accepted ?? WebResponse(204)
       },
     ]
   }

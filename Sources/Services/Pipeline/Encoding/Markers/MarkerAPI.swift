@@ -42,9 +42,13 @@ public struct VideoMarkers: APIListItem {
   }
 }
 
-struct MarkerDecision: APIObject {
-  static var blank: Self { Self() }
-  var isAccepted = false
+public struct MarkerDecision: APIObject {
+  public static var blank: Self { Self(isAccepted: false) }
+  var isAccepted: Bool
 
-  mutating func list(_ field: inout APIFields) { field("is_accepted", &isAccepted, "False dismisses the marker.") }
+  public init(isAccepted: Bool) { self.isAccepted = isAccepted }
+
+  public mutating func list(_ field: inout APIFields) {
+    field("is_accepted", &isAccepted, "False dismisses the marker.")
+  }
 }

@@ -6,45 +6,42 @@ import Sessions
 import Titles
 import Web
 
-struct MarkerRoutes {
+public struct MarkerRoutes {
   private static let path = "/api/v1/catalog/{video_id}/markers"
   private static let videosPerRead = 64
   private static let delay = "A change takes a few seconds to reach every node."
+  private static let refusals = [
+    (404, "There is no such title."), (503, "Too few nodes are up, or the catalogue is loading."),
+  ]
 
   let context: EncodingContext
 
+  public static let list = Operation<NoContent, APIList<VideoMarkers>>(
+    .get, path, access: .content, name: "markers",
+    summary: "Lists the markers of a film, an episode or all episodes of a series, with the proposals.",
+    command: ["marker", "list"], answers: [(200, "The markers of each encoded video.")] + refusals)
+  public static let detect = Operation<NoContent, NoContent>(
+    .post, "/api/v1/catalog/{video_id}/marker-detection", access: .content, name: "detectMarkers",
+    summary: "Queues an episode, or all of a series, for the detection of intros and credits. Safe to retry.",
+    command: ["marker", "detect"],
+    answers: [(204, "The episodes are queued."), (400, "It has no encoded episode.")] + refusals)
+  public static let decide = Operation<MarkerDecision, NoContent>(
+    .put, path + "/{kind}", access: .content, name: "decideMarker",
+    summary: "Accepts or dismisses the intro or the credits that were detected in an episode.",
+    answers: [(204, "The decision is saved."), (400, "No such marker was detected.")] + refusals)
+
   var routes: [Route] {
-    let refusals = [(404, "There is no such title."), (503, "Too few nodes are up, or the catalogue is loading.")]
-    return [
-      Route(
-        .get, Self.path, access: .content, operation: "markers",
-        summary: "Lists the markers of a film, an episode or all episodes of a series, with the proposals.",
-        answers: [(200, "The markers of each encoded video.")] + refusals, result: .response(APIList<VideoMarkers>.self)
-      ) { request in
+    [
+      Self.list.route { request, _ in
         let ids = try videoIDs(request)
         var videos: [VideoMarkers] = []
         for start in stride(from: 0, to: ids.count, by: Self.videosPerRead) {
           videos += try await list(Array(ids[start...].prefix(Self.videosPerRead)))
         }
-        return WebResponse(APIList(videos))
+        return APIList(videos)
       },
-      Route(
-        .post, "/api/v1/catalog/{video_id}/marker-detection", access: .content, operation: "detectMarkers",
-        summary: "Queues an episode, or all of a series, for the detection of intros and credits. Safe to retry.",
-        answers: [(204, "The episodes are queued."), (400, "It has no encoded episode.")] + refusals
-      ) { request in
-        try await queue(videoIDs(request))
-        return WebResponse(204)
-      },
-      Route(
-        .put, Self.path + "/{kind}", access: .content, operation: "decideMarker",
-        summary: "Accepts or dismisses the intro or the credits that were detected in an episode.",
-        body: .request(MarkerDecision.self),
-        answers: [(204, "The decision is saved."), (400, "No such marker was detected.")] + refusals
-      ) { request in
-        try await decide(MarkerDecision(request: request.json), request)
-        return WebResponse(204)
-      },
+      Self.detect.perform { request, _ in try await queue(videoIDs(request)) },
+      Self.decide.perform { request, decision in try await decide(decision, request) },
     ]
   }
 
