@@ -356,7 +356,7 @@ final class JobStore {
   /// What a job that is held would publish.
   func held(by job: JobRecord) async throws -> Publication? {
     try await session.execute("SELECT job_id, publication FROM marquee.held_encodes WHERE job_id = ?", [.uuid(job.id)])
-      .first.flatMap(Publication.init)
+      .first.flatMap { try Publication($0) }
   }
 
   /// How a title is encrypted as it is published now.

@@ -49,35 +49,36 @@ struct Publication: Sendable {
   var isHeld: Bool { quality["verdict"]?.string == Verdict.hold.rawValue }
 }
 
-extension Publication {
-  /// As `held_encodes` has it.
-  var json: JSON {
-    .present([
-      "video_id": .string(videoID), "title": title.map(JSON.string),
-      "attempt_id": .string("\(attemptID)"), "dash": .string(dashPath), "hls": .string(hlsPath), "variants": variants,
-      "audio": audioTracks, "subtitles": subtitleTracks, "segment_ms": .integer(segmentMilliseconds),
-      "duration_ms": .integer(durationMilliseconds), "holders": .array(holders.map(JSON.string)),
-      "trick_play": trickPlayPath.map(JSON.string), "chapters": chapters, "quality": quality,
-      "profile": .string(profile), "report": report,
-    ])
+/// As `held_encodes` has it.
+extension Publication: APIObject {
+  static var blank: Self {
+    Self(videoID: "", jobID: .blank, attemptID: .blank, segmentMilliseconds: 0, durationMilliseconds: 0)
+  }
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID)
+    field("title", &title)
+    field("attempt_id", &attemptID)
+    field("dash", &dashPath)
+    field("hls", &hlsPath)
+    field("variants", &variants)
+    field("audio", &audioTracks)
+    field("subtitles", &subtitleTracks)
+    field("segment_ms", &segmentMilliseconds)
+    field("duration_ms", &durationMilliseconds)
+    field("holders", &holders)
+    field("trick_play", &trickPlayPath)
+    field("chapters", &chapters)
+    field("quality", &quality)
+    field("profile", &profile)
+    field("report", &report)
   }
 
   init?(_ row: ResultRow) throws(QueryFailure) {
     let text: String = try row.optional("publication") ?? ""
-    guard let json = try? JSON(parsing: text), let videoID = json["video_id"]?.string,
-      let attempt = UUID(json["attempt_id"]?.string ?? ""), let dash = json["dash"]?.string,
-      let hls = json["hls"]?.string, let variants = json["variants"], let audio = json["audio"],
-      let subtitles = json["subtitles"], let segment = json["segment_ms"]?.integer,
-      let duration = json["duration_ms"]?.integer, let holders = json["holders"]?.array,
-      let chapters = json["chapters"], let quality = json["quality"]
-    else { return nil }
-    self.init(
-      videoID: videoID, title: json["title"]?.string, jobID: try row.required("job_id"), attemptID: attempt,
-      dashPath: dash, hlsPath: hls,
-      variants: variants, audioTracks: audio, subtitleTracks: subtitles, segmentMilliseconds: segment,
-      durationMilliseconds: duration, holders: holders.compactMap(\.string), trickPlayPath: json["trick_play"]?.string,
-      chapters: chapters, quality: quality)
-    (profile, report) = (json["profile"]?.string ?? profile, json["report"] ?? report)
+    guard let stored = (try? JSON(parsing: text)).flatMap(Self.storedValue), !stored.videoID.isEmpty else { return nil }
+    self = stored
+    jobID = try row.required("job_id")
   }
 }
 
