@@ -56,7 +56,7 @@ final class EncodeMigrationBed {
     return try company.loop.run(body)
   }
 
-  func job(_ id: UUID) throws -> JobRecord { try #require(try run { [store] in try await store.job(id) }) }
+  func job(_ id: UUID) throws -> JobRecord { try run { [service] in try await service.manager.job(id) } }
 
   /// - Returns: whether the step has finished within so many statements.
   @discardableResult

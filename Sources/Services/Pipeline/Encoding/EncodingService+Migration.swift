@@ -73,7 +73,7 @@ extension EncodingService {
     guard let job = found, job.plan != .current else { return }
     if job.isOver {
       guard job.plan == .outdated, job.isRetryable, store.nowMilliseconds < job.retryDeadline,
-        try await !store.isOutdated(job)
+        try await !OutagePolicy.acceptingOneReplica({ try await store.isOutdated(job) }).value
       else { return }
     }
     if job.plan == .outdated { try await clearTasks(of: job, at: now, in: migration) }
