@@ -84,7 +84,10 @@ public final class EncodingService: Service {
   public func start() {
     precondition(task == nil, "the encoding service was started twice")
     world.jobs.register(Self.jobName)
-    task = world.spawner.spawn { await OutagePolicy.acceptingOneReplica { await self.runRounds() } }
+    let firstAssignment = world.clock.now + Self.firstAssignmentDelay
+    task = world.spawner.spawn {
+      await OutagePolicy.acceptingOneReplica { await self.runRounds(assigningFrom: firstAssignment) }
+    }
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
@@ -93,8 +96,7 @@ public final class EncodingService: Service {
     worker.cancelAll()
   }
 
-  private func runRounds() async {
-    let firstAssignment = world.clock.now + Self.firstAssignmentDelay
+  private func runRounds(assigningFrom firstAssignment: Instant) async {
     try? await world.disk.remove(context.paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
