@@ -13,7 +13,7 @@ func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
     videos.append(PublishedVideo(name: "video\(index).mp4", rendition, track: try TrackFile.joined(shots)))
   }
   var audios: [PublishedAudio] = []
-  for (index, sound) in plan.audio.enumerated() {
+  for (index, sound) in plan.audio.enumerated() where sound.isAAC {
     let file = try FragmentedFile.scan(FragmentedFile.sound(channels: sound.channels, frames: 130))
     let track = try file.packedAudio(sound, starts: [0, 48_000, 60_000], timescale: 24_000)
     audios.append(PublishedAudio(name: "audio\(index).mp4", plan: sound, track: track))

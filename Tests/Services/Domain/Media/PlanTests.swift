@@ -70,11 +70,11 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
   }
 
   @Test func surroundStandsBesideStereo() throws {
-    #expect(try EncodePlan(clip(channels: [1, 8])).audio.map(\.format) == [.stereo, .stereo, .surround])
+    #expect(try EncodePlan(clip(channels: [1, 8])).audio.map(\.format) == [.stereo, .stereo, .surround, .eac3])
     let atmos = try source([sound(channels: 6, codec: "eac3") + #","profile":"Dolby Digital Plus + Dolby Atmos""#])
     #expect(try EncodePlan(survey(atmos, frames: [0, 40], sounds: [0..<80])).audio.last?.format == .atmos)
     let late = try EncodePlan(survey(atmos, frames: [0, 40], sounds: [60..<80]))
-    #expect(late.audio.last?.format == .surround && late.remarks.map(\.code) == [.leftOut])
+    #expect(late.audio.map(\.format) == [.stereo, .surround, .eac3] && late.remarks.map(\.code) == [.leftOut])
   }
 
   @Test func aRecipeStaysWithinBounds() {

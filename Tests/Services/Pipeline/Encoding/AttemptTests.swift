@@ -68,15 +68,15 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     let bed = Bed()
     bed.seams.tools = { command, number in
       switch number {
-      case 1: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
-      case 2: (surveyAnswer, [], .exited(code: 0))
+      case 1, 2: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
+      case 3: (surveyAnswer, [], .exited(code: 0))
       default: (["frame=1"], ["No space left on device"], .exited(code: 1))
       }
     }
     let attempt = attempt(bed)
     #expect(try failure(bed, attempt) == MediaFailure(.encoderFailed, "No space left on device"))
-    #expect(bed.seams.commands.map { $0.arguments[0] } == ["/t/ffprobe", "/t/ffmpeg", "/t/ffmpeg"])
-    #expect(bed.seams.commands[2].workingDirectory == "/bed/work/\(attempt.assignment.attemptID)")
+    #expect(bed.seams.commands.map { $0.arguments[0] } == ["/t/ffprobe", "/t/ffprobe", "/t/ffmpeg", "/t/ffmpeg"])
+    #expect(bed.seams.commands[3].workingDirectory == "/bed/work/\(attempt.assignment.attemptID)")
     #expect(attempt.state == .analysing && attempt.frames == 3)
   }
 
@@ -84,8 +84,8 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     let bed = Bed()
     bed.seams.tools = { _, number in
       switch number {
-      case 1: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
-      case 2: (surveyAnswer, [], .exited(code: 0))
+      case 1, 2: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
+      case 3: (surveyAnswer, [], .exited(code: 0))
       default: ([], [], .exited(code: 0))
       }
     }
