@@ -22,7 +22,7 @@ public final class EncodingService: Service {
   ) async throws -> Void
 
   private static let jobName = "schedule_encodes"
-  /// Between two rounds; after one that failed (no keyspace, no quorum) longer.
+  /// Between two rounds; after one that failed longer.
   private static let roundPause = Duration.seconds(1)
   private static let failurePause = Duration.seconds(5)
   /// A node that has just started has yet to see the others and get its hints. It would assign running tasks again.
@@ -84,7 +84,10 @@ public final class EncodingService: Service {
   public func start() {
     precondition(task == nil, "the encoding service was started twice")
     world.jobs.register(Self.jobName)
-    task = world.spawner.spawn { await self.runRounds() }
+    let firstAssignment = world.clock.now + Self.firstAssignmentDelay
+    task = world.spawner.spawn {
+      await OutagePolicy.acceptingOneReplica { await self.runRounds(assigningFrom: firstAssignment) }
+    }
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
@@ -93,8 +96,7 @@ public final class EncodingService: Service {
     worker.cancelAll()
   }
 
-  private func runRounds() async {
-    let firstAssignment = world.clock.now + Self.firstAssignmentDelay
+  private func runRounds(assigningFrom firstAssignment: Instant) async {
     try? await world.disk.remove(context.paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
@@ -122,17 +124,23 @@ public final class EncodingService: Service {
       EncodeTable.delete(videoID), SubtitleFiles.deleteAll(of: videoID), TrackChanges.deleteDubs(of: videoID),
       TrackRemovals.deleteAll(of: videoID),
     ])
-    if context.detectionQueue.isEnabled { _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID)) }
+    _ = try await context.session.execute(DetectionStore.deleteAll(of: videoID))
   }
 
   public var jobs: [BackgroundJob] {
     upkeep.backgroundJobs(scrubbingEvery: options.scrubInterval) + [
-      BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
-      BackgroundJob("publish_tracks", every: Self.roundPause) { _ in try await self.trackUpdater.round() },
+      BackgroundJob("replicate_media", every: Self.roundPause, acceptsOneReplica: true) { _ in
+        try await self.holdings.keep()
+      },
+      BackgroundJob("publish_tracks", every: Self.roundPause, acceptsOneReplica: true) { _ in
+        try await self.trackUpdater.round()
+      },
       BackgroundJob("detect_markers", every: .seconds(5), isPausable: true) { round in
         try await self.detection.run(round, isWorker: self.worker.takesTasks)
       },
-      BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.context.pieces.sweep() },
+      BackgroundJob("sweep_encode_pieces", every: Self.failurePause, acceptsOneReplica: true) { _ in
+        try await self.context.pieces.sweep()
+      },
     ]
   }
 
@@ -236,10 +244,5 @@ public final class EncodingService: Service {
       items.append(item)
     }
     return items
-  }
-
-  public func migrate(_ migration: Format1Migration) async throws {
-    guard let table = migration.retiredTables["encode_jobs"] else { return }
-    try await Format1Jobs(session: migration.session, clock: world.clock).copy(from: table, options: migration.options)
   }
 }

@@ -27,7 +27,7 @@ final class JobManager {
 
   /// Makes a job of a source that was uploaded to any node, or stays where it is.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
-  /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
+  /// - Throws: `noUpload` without the clip; `leaving`; `noEncoder`; `store`.
   func createJob(
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, sourceBytes: Int64 = 0,
     recipe: Recipe? = nil, priority: Int = 0
@@ -52,14 +52,7 @@ final class JobManager {
       throw .leaving
     }
     var recipe = recipe ?? defaultRecipe
-    if recipe.isQuickFirst { try context.require(.quickRenditions, for: "quick_first") }
-    if recipe.audioMap != nil { try context.require(.studioMasters, for: "audio_map") }
-    if recipe.burntInStream != nil { try context.require(.studioMasters, for: "burn_subtitles") }
     if recipe.dub != nil { try await checkDub(of: videoID) }
-    recipe.scoresOnTwoScreens = context.directory.featureLevel.allows(.twoScreenLadders)
-    recipe.has720pAlternate = context.directory.featureLevel.allows(.twoScreenLadders)
-    recipe.isParallel = context.directory.featureLevel.allows(.parallelEncodes)
-    recipe.usesLevel5Plan = context.directory.featureLevel.allows(.singleSizeRenditions)
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.
@@ -68,7 +61,7 @@ final class JobManager {
     return JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      source: source, sourceBytes: recipe.isParallel ? sizeBytes : nil, recipe: recipe, priority: priority)
+      source: source, sourceBytes: sizeBytes, recipe: recipe, priority: priority)
   }
 
   func start(_ job: JobRecord) async throws(EncodingFailure) {
@@ -81,7 +74,6 @@ final class JobManager {
 
   /// A dub may wait for an encode that is under way.
   private func checkDub(of videoID: String) async throws(EncodingFailure) {
-    try context.require(.lateTracks, for: "dub")
     do throws(QueryFailure) {
       let open = try await store.allOpenJobs(isExact: false)
       if open?.contains(where: { $0.videoID == videoID && $0.recipe.dub == nil }) != false { return }
@@ -155,7 +147,7 @@ final class JobManager {
   /// - Throws: `noJob`, `notRetryable`, `outdated`, and what the store does.
   func retry(_ id: UUID) async throws -> JobRecord {
     let job = try await job(id)
-    guard job.isRetryable, store.nowMilliseconds < job.retryDeadline else {
+    guard job.isRetryable, job.plan != .outdated, store.nowMilliseconds < job.retryDeadline else {
       throw EncodingFailure.notRetryable(job.state.shownName)
     }
     guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }

@@ -82,9 +82,9 @@ struct TaskRecord: Hashable, Sendable {
   var result: PublishedFile?
   /// The title's, in the tasks of the analysis that know them.
   var frames: Int?
-  /// Its last attempt's start, in milliseconds since the Unix epoch. Below feature level 4 only the first task has it.
+  /// Its last attempt's start, in milliseconds since the Unix epoch.
   var beganAt: Int64?
-  /// What the tools of its last attempt have used. Jobs below feature level 4 lack it.
+  /// What the tools of its last attempt have used.
   var cpuMilliseconds: Int64?
 
   /// `failure` for people.
@@ -93,6 +93,28 @@ struct TaskRecord: Hashable, Sendable {
     guard state == .failed, !failure.code.isFinal, let attempt else { return "\(failure)" }
     return "\(attempt.number) attempts failed; last error: \(failure)"
   }
+}
+
+/// Whether a job's tasks are those that this release would make of its recipe.
+public enum JobPlan: Sendable {
+  case current
+  /// It was created below feature level 5. No task of it runs until the migration has restarted it.
+  case outdated
+  /// It was outdated, and has begun again.
+  case restarted
+
+  /// - Parameter text: the column `recipe`.
+  public init(recipe text: String?) {
+    let json = text.flatMap { try? JSON(parsing: $0) }
+    if json?["single_size"]?.bool != true {
+      self = .outdated
+    } else {
+      self = json?["restarted"]?.bool == true ? .restarted : .current
+    }
+  }
+
+  /// The ends of tasks are written with small ranks as their timestamps. A restart deletes all ranks up to this one.
+  var baseRank: Int64 { self == .restarted ? 100 : 0 }
 }
 
 public struct JobRecord: Hashable, Sendable {
@@ -109,9 +131,10 @@ public struct JobRecord: Hashable, Sendable {
   var tasks: [TaskRecord]
   /// Nil for an upload. Otherwise no node has the source, and `uploadID` is the job's own ID.
   var source: StoredSource?
-  /// Jobs below feature level 4 lack it.
+  /// Old jobs lack it.
   var sourceBytes: Int64?
   var recipe = Recipe()
+  var plan = JobPlan.current
   /// The higher job's tasks are given out first.
   var priority = 0
   var isPaused = false
@@ -150,7 +173,7 @@ public struct JobRecord: Hashable, Sendable {
 
   /// Whether it has finished tasks, and its failure may be cured: by repairing a node, a setting or a mount.
   var isRetryable: Bool {
-    guard recipe.isParallel, tasks.count > 1, state == .failed else { return false }
+    guard tasks.count > 1, state == .failed else { return false }
     return foremost.failure.map { !$0.code.rulesOutSource && $0.code != .sourceChanged } ?? true
   }
 
@@ -215,7 +238,7 @@ public struct JobRecord: Hashable, Sendable {
     job.sourceKey = source?.key
     job.sourcePath = source?.path
     job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }
-    job.isRetryable = isRetryable ? true : nil
+    job.isRetryable = isRetryable && plan != .outdated ? true : nil
     if tasks.count > 1, !isOver {
       let alike = tasks.filter { $0.stage.kind == task.stage.kind }
       job.stage = task.stage.kind.rawValue

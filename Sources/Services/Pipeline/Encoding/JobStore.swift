@@ -88,22 +88,17 @@ final class JobStore {
 
   /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
-    // Below feature level 4 these are null, and the table may lack their columns.
-    let optional: [(column: String, value: CQLValue?)] = [
-      ("source_path", job.source?.path.map { .text($0) }), ("source_version", job.source?.version.map { .text($0) }),
-      ("source_bytes", job.sourceBytes.map { .bigint($0) }),
-    ]
-    let newer = optional.compactMap(\.value)
-    let columns = optional.filter { $0.value != nil }.map { ", \($0.column)" }.joined()
     for task in job.tasks {
       try await insert(
         "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
-          + " source_key, recipe, priority\(columns)) VALUES (?\(String(repeating: ", ?", count: 10 + newer.count)))",
+          + " source_key, recipe, priority, source_path, source_version, source_bytes)"
+          + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         [
           .uuid(job.id), .text(job.videoID), .text(job.title), .uuid(job.uploadID), .text(job.uploadNode),
           .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.source?.key),
-          .text(job.recipe.json.text), .int(job.priority),
-        ] + newer, at: job.createdAt)
+          .text(job.recipe.json.text), .int(job.priority), .text(job.source?.path), .text(job.source?.version),
+          .int(job.sourceBytes),
+        ], at: job.createdAt)
     }
     // Dated now, since a trim could hide an older row. A job that is already over is simply closed again.
     try await reopen(job)
@@ -286,7 +281,9 @@ final class JobStore {
 
   /// A task has made its piece. The attempt's number is the fence of its lease, and the write's timestamp: what a
   /// worker writes whose task was given to another does not replace that one's, however late it comes.
-  func finish(_ task: TaskID, attempt: Int, with result: TaskResult) async throws(QueryFailure) {
+  func finish(_ task: TaskID, attempt: Int, with result: TaskResult, plan: JobPlan = .current)
+    async throws(QueryFailure)
+  {
     func done(_ number: Int, piece: String, chunks: Int = 0, next: NextTasks? = nil) -> SimpleStatement {
       let values: [CQLValue] = [.text(TaskState.done.rawValue), .text(piece), .int(chunks)]
       return SimpleStatement(
@@ -294,20 +291,19 @@ final class JobStore {
           + " WHERE job_id = ? AND task = ?",
         values + (next.map { [.text($0.text)] } ?? []) + [.uuid(task.job), .int(number)])
     }
-    _ = try await session.execute(
-      result.spared.map { done($0, piece: "") }, timestampMicroseconds: Int64(Self.doneRank))
+    let rank = plan.baseRank + Self.doneRank
+    _ = try await session.execute(result.spared.map { done($0, piece: "") }, timestampMicroseconds: rank)
     let own = done(task.number, piece: result.piece.name, chunks: result.chunks, next: result.next)
-    _ = try await session.execute([own], timestampMicroseconds: Int64(Self.doneRank + attempt))
+    _ = try await session.execute([own], timestampMicroseconds: rank + Int64(attempt))
   }
 
-  /// Needs feature level 4.
   /// - Parameter beganAt: in milliseconds since the Unix epoch.
   func record(cpuSeconds: Double, beganAt: Int64, of task: TaskID) async throws(QueryFailure) {
     try await update(task, "cpu_ms = ?, began_at = ?", [.bigint(Int64(cpuSeconds * 1000)), .timestamp(beganAt)])
   }
 
   /// Above those of `failed` and `held`.
-  private static let doneRank = 3
+  private static let doneRank: Int64 = 3
 
   /// The attempt failed in a way that another may not, or nobody can work on it now: the task is free again.
   func release(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
@@ -347,20 +343,20 @@ final class JobStore {
   }
 
   /// Keeps an encode for an editor. Older than "done", as "failed" is: no second attempt undoes an overruling.
-  func hold(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
+  func hold(_ title: Publication, _ task: TaskID, plan: JobPlan = .current) async throws(QueryFailure) {
     _ = try await session.execute(
       "INSERT INTO marquee.held_encodes (job_id, publication) VALUES (?, ?)", [.uuid(task.job), .text(title.json.text)])
     let statement = SimpleStatement(
       "UPDATE marquee.encode_jobs SET quality = ? WHERE job_id = ? AND task = ?",
       [.text(title.quality.text), .uuid(task.job), .int(task.number)])
-    _ = try await session.execute([statement], timestampMicroseconds: 2)
-    try await end(task, as: .held, rank: 2)
+    _ = try await session.execute([statement], timestampMicroseconds: plan.baseRank + 2)
+    try await end(task, as: .held, rank: plan.baseRank + 2)
   }
 
   /// What a job that is held would publish.
   func held(by job: JobRecord) async throws -> Publication? {
     try await session.execute("SELECT job_id, publication FROM marquee.held_encodes WHERE job_id = ?", [.uuid(job.id)])
-      .first.flatMap(Publication.init)
+      .first.flatMap { try Publication($0) }
   }
 
   /// How a title is encrypted as it is published now.
@@ -389,10 +385,11 @@ final class JobStore {
     _ = try await session.execute([outcome], timestampMicroseconds: rank)
   }
 
-  /// Replaces the tasks of a job that ended before the cutoff by their summary, in one atomic write.
+  /// Replaces the tasks of a job that ended before the cutoff by their summary, in one atomic write. It runs in a
+  /// background job, so the read throws without a quorum.
   func removeTasks(of id: UUID, endedBefore cutoff: Int64) async throws(QueryFailure) {
     guard (TimeUUIDs.milliseconds(of: id) ?? 0) < cutoff, let job = try await job(id), job.isOver,
-      job.tasks.count > 1, job.lastHeardAt < cutoff, !RequestContext.hasLackedQuorum
+      job.tasks.count > 1, job.lastHeardAt < cutoff
     else { return }
     let task = job.summary
     _ = try await session.execute(
@@ -439,16 +436,8 @@ final class JobStore {
   /// A page of all published titles.
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
-    func page(_ columns: EncodeTable.Columns) async throws(QueryFailure) -> [EncodeRow] {
-      let page = EncodeTable.page(columns, after: last, limit: Self.pageTitles)
-      return try page.decode(await read(page.statement.text, page.statement.values, isExact: isExact))
-    }
-    // The table of an older release has no reports, and its titles have to move all the same.
-    let rows: [EncodeRow]
-    do { rows = try await page(.files) } catch {
-      guard case .invalid = error, !isExact else { throw error }
-      rows = try await page(.filesWithoutReport)
-    }
+    let page = EncodeTable.page(.files, after: last, limit: Self.pageTitles)
+    let rows = try page.decode(await read(page.statement.text, page.statement.values, isExact: isExact))
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
       let playlists = [try row.dashPath, try row.hlsPath, try row.trickPlayPath]
@@ -461,9 +450,7 @@ final class JobStore {
 
   /// Goes through all encodes that have files: those that wait for an editor, and those that are published.
   func eachTitle(isExact: Bool, _ visit: (PlacedTitle) async throws -> Void) async throws {
-    do { try await eachHeldTitle(isExact: isExact, visit) } catch QueryFailure.invalid where !isExact {
-      // Tables of an older release hold nothing back, and have titles all the same.
-    }
+    try await eachHeldTitle(isExact: isExact, visit)
     var page: [PlacedTitle] = []
     repeat {
       page = try await titles(after: page.last?.videoID, isExact: isExact)

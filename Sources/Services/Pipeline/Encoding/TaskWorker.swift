@@ -67,7 +67,7 @@ final class TaskWorker {
     switch directive {
     case .start(let assignment):
       // One that cannot be read now is given out again: its slot must not stay taken.
-      guard let job = try? await store.job(assignment.task.job), job.wants(assignment) else {
+      guard let job = try? await store.job(assignment.task.job), job.wants(assignment), job.plan != .outdated else {
         for directive in core.ended(assignment) { try await carryOut(directive) }
         return
       }
@@ -153,16 +153,17 @@ final class TaskWorker {
   ) async throws(QueryFailure) {
     let job = attempt.job
     let task = attempt.assignment.task
-    if job.recipe.isParallel, case .success(.some) = result {
+    if case .success(.some) = result {
       try await store.record(cpuSeconds: attempt.cost.total, beganAt: attempt.beganAt, of: task)
     }
     switch result {
     case .success(nil): break
     case .success(.result(let result)):
-      try await store.finish(task, attempt: job.tasks[task.number].attempt?.number ?? 0, with: result)
+      let number = job.tasks[task.number].attempt?.number ?? 0
+      try await store.finish(task, attempt: number, with: result, plan: job.plan)
     case .success(.title(let publication)) where publication.isHeld:
       try await failDubs(waitingFor: job, whichHolds: publication)
-      try await store.hold(publication, task)
+      try await store.hold(publication, task, plan: job.plan)
       logger.warning("encode held by QC", ["job": job.id.description, "video": job.videoID])
       await uploads.remove(usedBy: job)
     case .success(.title(let publication)):
