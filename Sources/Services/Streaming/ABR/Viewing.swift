@@ -7,9 +7,9 @@ public struct Trace: Sendable {
   private var stretches: [(seconds: Double, bytesPerSecond: Double)] = []
   private var (place, into) = (0, 0.0)
 
-  /// - Parameter text: a table of times and rates (`TraceTable`). Each rate has held since the line before.
+  /// - Parameter text: a table of times and rates. Each rate has held since the line before.
   public init(_ text: String) throws(TraceFailure) {
-    let samples = try TraceTable(text).samples()
+    let samples = try TraceSample.all(in: text)
     for (before, sample) in zip(samples, samples.dropFirst()) {
       guard (0...1e6).contains(sample.seconds - before.seconds) else {
         throw TraceFailure(line: sample.line, "times must increase, by at most a million seconds")

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ABR
 
-@Suite struct TraceTableTests {
+@Suite struct TraceSampleTests {
   @Test(arguments: [
     "0 1\n2.5 1.25", "0,1\r\n2.5,1.25\r\n", "0, 1\n2.5, 1.25", "0;1\n2,5;1,25\n;\n", "0\t1\r2,5\t1,25", "0 1\n2,5 1,25",
     "\"0\",\"1\"\n\"2,5\",\"1,25\"", "Trip 3 of 12\n45 min ride\n\n0 1\n  \n# tunnel\n2.5 1.25 # out",
@@ -14,10 +14,12 @@ import Testing
     "Mbps,cell,time\n1,a,0\n1.25,b,2.5", "time in ms rate in kbps\n0 1000\n2500 1250",
     "0 s,1000 kbps\n2500 ms,1.25 Mbit/s", "0 s 1 Mbps\n2.5 s 1250 kbit/s", "s,kbps\n0,\"1,000\"\n2.5,\"1,250.0\"",
     "s;kbps\n0;1.000\n2,5;1.250,0", "s;kbps\n0;1\u{A0}000\n2,5;1 250", "00:00:00,1\n00:00:02.5,1.25",
+    "0|1\n2.5|1.25", "0 1.000\n2.500 1.250", " 0.0  1\n2.5 \t 1.25", "time (ms);rate (kbit/s)\n# up\n0;1000\n2500;1250",
+    "throughput signal time\n1 -80 0\n1.25 -70 2.5", "kbps;Zeit\n1000;0\n1250;2,5",
     "```\n0 １\n2.5 1.25\n```",
   ])
   func everyFormGivesTheSameSamples(text: String) throws {
-    let values = try TraceTable(text).samples().flatMap { [$0.seconds, $0.megabits] }
+    let values = try TraceSample.all(in: text).flatMap { [$0.seconds, $0.megabits] }
     #expect(values.map { ($0 * 1e6).rounded() / 1e6 } == [0, 1, 2.5, 1.25])
   }
 
@@ -37,12 +39,12 @@ import Testing
   }
 
   @Test(arguments: ["", "000", "000000"]) func timesSince1970MayHaveAnyUnit(zeros: String) throws {
-    let samples = try TraceTable("timestamp,mbps\n1700000000\(zeros),1\n1700000005\(zeros),2").samples()
+    let samples = try TraceSample.all(in: "timestamp,mbps\n1700000000\(zeros),1\n1700000005\(zeros),2")
     #expect(samples[1].seconds - samples[0].seconds == 5)
   }
 
   @Test func timesOfDayPassMidnight() throws {
-    let samples = try TraceTable("time,Mbps\n2026-01-01 23:59:58,1\n2026-01-02T00:00:03Z,2").samples()
+    let samples = try TraceSample.all(in: "time,Mbps\n2026-01-01 23:59:58,1\n2026-01-02T00:00:03Z,2")
     #expect(samples[1].seconds - samples[0].seconds == 5)
   }
 
