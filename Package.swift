@@ -274,7 +274,7 @@ let modules: [Module] = [
       "Base", "Codec", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Sessions", "Titles", "Web",
       "World",
     ], tests: ["Access", "Query", "Ring", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Services/Streaming/ABR", imports: ["Text"], system: ["Glibc"]),
+  Module("Sources/Services/Streaming/ABR", imports: ["Records"], system: ["Glibc"]),
   Module(
     "Sources/Services/Operations/Canary",
     imports: ["Base", "Crypto", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World"],

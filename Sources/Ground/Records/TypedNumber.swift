@@ -1,9 +1,8 @@
 // Numbers and running times as people type them: 1927.0, 5,400,000, 92,5, full-width digits, 1h 30m.
 
-import Records
 import Text
 
-enum TypedNumber {
+public enum TypedNumber {
   private static let groupMarks = Set(",.' ’\u{A0}\u{202F}")
   private static let units: [(names: [String], milliseconds: Double)] = [
     (["h", "hr", "hrs", "hour", "hours", "std"], 3_600_000),
@@ -12,7 +11,7 @@ enum TypedNumber {
   ]
 
   /// Where the text could be a decimal too, as 1.234 can, it is read as thousands: see `isAmbiguous`.
-  static func value(_ text: String) -> Double? {
+  public static func value(_ text: String) -> Double? {
     guard text.utf8.count <= 100 else { return nil }
     let text = text.withoutFullWidthForms
     if let whole = grouped(text[...]) { return Double(whole) }
@@ -24,12 +23,12 @@ enum TypedNumber {
   }
 
   /// For a text that `isAmbiguous`.
-  static func value(_ text: String, decimalMark: Character) -> Double? {
+  public static func value(_ text: String, decimalMark: Character) -> Double? {
     value(text).map { text.withoutFullWidthForms.contains(decimalMark) ? $0 / 1000 : $0 }
   }
 
   /// A point for 7.5 and for 1,000,000. Nil for 12 and for 1.000.
-  static func decimalMark(shownBy text: String) -> Character? {
+  public static func decimalMark(shownBy text: String) -> Character? {
     guard value(text) != nil, !isAmbiguous(text) else { return nil }
     let text = text.withoutFullWidthForms
     guard let last = text.last(where: ".,".contains) else { return nil }
@@ -37,14 +36,14 @@ enum TypedNumber {
     return last == "." ? "," : "."
   }
 
-  static func isAmbiguous(_ text: String) -> Bool {
+  public static func isAmbiguous(_ text: String) -> Bool {
     guard text.utf8.count <= 100 else { return false }
     let text = text.withoutFullWidthForms
     return grouped(text[...]) != nil && text.count { $0 == "." || $0 == "," } == 1
   }
 
   /// A running time that states its units: 90 min, 1h 30m, 1h30, PT1H30M or 1:30:00.
-  static func milliseconds(_ text: String) -> Double? {
+  public static func milliseconds(_ text: String) -> Double? {
     guard text.utf8.count <= 100 else { return nil }
     let text = text.withoutFullWidthForms.lowercased()
     let clock = text.split(separator: ":").map { value(String($0)) }
