@@ -42,12 +42,10 @@ struct ChartAccounts: Sendable {
 
   func hasEnough(for videoID: String) -> Bool { (tags[videoID]?.count ?? 0) >= ViewingRule.minAccounts }
 
-  /// Empty if the region has none, or the table does not exist yet.
+  /// Empty if the region has none.
   static func read(of region: String, _ session: AvailableSession) async throws -> ChartAccounts {
-    let row = try await ifTableExists {
-      try await session.execute("SELECT version, tags FROM marquee.chart_accounts WHERE region = ?", [.text(region)])
-        .first
-    }
+    let select = "SELECT version, tags FROM marquee.chart_accounts WHERE region = ?"
+    let row = try await session.execute(select, [.text(region)]).first
     var stored = ChartAccounts()
     stored.version = try row?.optional("version") ?? .min
     stored.tags = try row?.optional("tags") ?? [:]
@@ -61,6 +59,6 @@ struct ChartAccounts: Sendable {
     let insert = SimpleStatement(
       "INSERT INTO marquee.chart_accounts (region, version, tags) VALUES (?, ?, ?)",
       [.text(region), .int(version), value])
-    try await ifTableExists { try await session.execute([insert], timestampMicroseconds: version) }
+    _ = try await session.execute([insert], timestampMicroseconds: version)
   }
 }

@@ -12,14 +12,12 @@ public struct CountingCluster {
   /// Each node's datacenter.
   let nodes: () -> [String]
   let isClockRight: () -> Bool
-  /// As `ServiceHost.upheavals`.
-  let upheavals: () -> UInt64
 }
 
 extension CountingCluster {
   public init(_ host: any ServiceHost) {
     self.init(
       session: host.session, level: { host.featureLevel }, nodes: { host.members.map(\.datacenter) },
-      isClockRight: { host.isInStep(for: .eventsByMinute) }, upheavals: { host.upheavals })
+      isClockRight: { host.isInStep(for: .eventsByMinute) })
   }
 }

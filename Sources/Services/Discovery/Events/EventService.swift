@@ -49,21 +49,21 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     self.experiments = experiments
     self.isEdge = isEdge
     plan = ShardPlan(cluster: cluster, session: session, clock: world.clock)
-    popularity = Popularity(
-      session: session, shelf: shelf, secrets: secrets, world: world, plan: plan, upheavals: cluster.upheavals)
+    popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, plan: plan)
     quality = Quality(session: session, strictSession: cluster.session, world: world)
     counter = EventCounter(quality: quality, plan: plan, cluster: cluster, session: session, world: world)
   }
 
   public static var tables: [ServiceTable] {
-    Quality.tables + Popularity.tables + Recounts.tables
-      + [ShardPlan.table, WorkQueueTable.table, CountCursors.table, PartialSums.table]
+    Quality.tables + Popularity.tables + [ShardPlan.table, WorkQueueTable.table, CountCursors.table, PartialSums.table]
   }
 
   public var jobs: [BackgroundJob] {
     [
       BackgroundJob("recount_plays", every: .seconds(3), isPausable: true, round: popularity.recount(in:)),
-      BackgroundJob("follow_charts", every: .seconds(2)) { _ in try await self.popularity.follow() },
+      BackgroundJob("follow_charts", every: .seconds(2), acceptsOneReplica: true) { _ in
+        try await self.popularity.follow()
+      },
       BackgroundJob("size_event_shards", every: .seconds(2), round: plan.update(in:)),
       BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: counter.count(in:)),
     ]
@@ -77,6 +77,17 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   public func count(_ play: Play) async throws {
     try await popularity.count(play)
     try await experiments.count(play)
+  }
+
+  /// Has a partition of the stored events counted again. No event counts twice.
+  /// - Parameter hour: since 1970.
+  public func recountEvents(inHour hour: Int64, shard: Int) async throws {
+    try await counter.mark(EventPartition(hour: Hour(number: hour), shard: shard))
+  }
+
+  /// The same for a region's stored plays.
+  public func recountPlays(inHour hour: Int64, region: String) async throws {
+    try await popularity.mark(PlayPartition(hour: Hour(number: hour), region: region))
   }
 
   public func plays(inHours hours: Range<Int64>) async throws -> [String: [String: Double]] {

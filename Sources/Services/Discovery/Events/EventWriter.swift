@@ -12,11 +12,12 @@ final class EventWriter {
   static let onTimeMilliseconds: Int64 = 90_000
   /// A small cluster marks the first batches of each minute too, so that a few events show within seconds.
   private static let maxEagerBatches = 30
+  /// A mark is good for the writes that begin within so long.
+  private static let markSpan = Duration.seconds(15)
 
   private let quality: Quality
   private let plan: ShardPlan
   private let queues: WorkQueues<SumTask>
-  private let recounts: Recounts
   private let session: AvailableSession
   private let clock: any Clock
   /// The partitions that this node has marked since `markedSince`.
@@ -24,14 +25,10 @@ final class EventWriter {
   private var markedSince: Instant
   private var batches = (minute: Int64(0), count: 0, countBefore: 0)
 
-  init(
-    quality: Quality, plan: ShardPlan, queues: WorkQueues<SumTask>, recounts: Recounts, session: AvailableSession,
-    clock: any Clock
-  ) {
+  init(quality: Quality, plan: ShardPlan, queues: WorkQueues<SumTask>, session: AvailableSession, clock: any Clock) {
     self.quality = quality
     self.plan = plan
     self.queues = queues
-    self.recounts = recounts
     self.session = session
     self.clock = clock
     markedSince = clock.now
@@ -43,17 +40,13 @@ final class EventWriter {
     let rows = zip(batch.events, places).map { quality.insert($0, of: batch, region: region, into: $1) }
     let partitions = places.count == 1 ? places : Set(places).sorted()
     let shard = PlaybackShard(playbackID: batch.sessionID)
-    guard plan.isInUse || shard != nil else { return try await keepForRecounts(rows, places, partitions) }
-
     let isEager = countBatch() <= Self.maxEagerBatches && plan.queueCount == 1
     let early = partitions.filter { isEager || !willBeSwept($0, of: shard) }
-    do throws(QueryFailure) { try await markAhead(early) } catch {
-      // Just after an upgrade, the queues' table may not exist yet.
-      guard error.saysSchemaIsMissing, plan.isInUse else { throw error }
-      return try await keepForRecounts(rows, places, partitions)
+    let write = try await OutagePolicy.acceptingOneReplica {
+      try await markAhead(early)
+      _ = try await session.skippingSync.execute(rows)
     }
-    _ = try await session.skippingSync.execute(rows)
-    let isUnsure = RequestContext.hasLackedQuorum
+    let isUnsure = !write.hadQuorum
     let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0, of: shard)) }
     try await queues.post(missed.map { SumTask.count($0, needsAllReplicas: isUnsure) })
   }
@@ -73,7 +66,7 @@ final class EventWriter {
 
   private func markAhead(_ partitions: [EventPartition]) async throws(QueryFailure) {
     guard !partitions.isEmpty else { return }
-    if clock.now - markedSince > Recounts.markSpan {
+    if clock.now - markedSince > Self.markSpan {
       marked = []
       markedSince = clock.now
     }
@@ -81,14 +74,5 @@ final class EventWriter {
     let unmarked = partitions.filter { !marked.contains($0) }
     try await queues.post(unmarked.map { SumTask.count($0, needsAllReplicas: false) })
     if since == markedSince { marked.formUnion(unmarked) }
-  }
-
-  private func keepForRecounts(_ rows: [SimpleStatement], _ places: [EventPartition], _ partitions: [EventPartition])
-    async throws
-  {
-    for partition in partitions {
-      let own = zip(rows, places).filter { $1 == partition }.map(\.0)
-      try await recounts.write(own, to: Recounts.Part(hour: partition.hour, name: "\(partition.shard)"))
-    }
   }
 }

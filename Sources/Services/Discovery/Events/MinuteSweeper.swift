@@ -57,7 +57,6 @@ final class MinuteSweeper {
     let first = max(position.next, minutes.lowerBound)
     for minute in stride(from: first, to: min(minutes.upperBound, first + Self.maxMinutesPerRound), by: 1) {
       let events = try await count(EventPartition(shard, minute: minute))
-      guard !RequestContext.hasLackedQuorum else { return }
       position.next = minute + 1
       if events > 0 || position.next - position.saved >= CountCursors.maxUnsavedMinutes {
         try await cursors.save(position.next, as: cursor)

@@ -28,12 +28,12 @@ final class OpenSamples {
   private static let maxPlays = 262_144
 
   private let clock: any Clock
-  private var copies: [Recounts.Part: Copy] = [:]
+  private var copies: [PlayPartition: Copy] = [:]
 
   init(clock: any Clock) { self.clock = clock }
 
   /// Keeps what was read from the store, if there is space.
-  func keep(_ entries: [PlayBundle.Entry], of part: Recounts.Part, countedAt: Int64) {
+  func keep(_ entries: [PlayBundle.Entry], of part: PlayPartition, countedAt: Int64) {
     copies[part] = nil
     guard copies.values.reduce(entries.count, { $0 + $1.plays.count }) <= Self.maxPlays else { return }
     let copy = Copy(entries, readAt: clock.now)
@@ -41,7 +41,7 @@ final class OpenSamples {
     copies[part] = copy
   }
 
-  func copy(of part: Recounts.Part) -> Copy? {
+  func copy(of part: PlayPartition) -> Copy? {
     let isFull = copies.values.reduce(0) { $0 + $1.plays.count } > Self.maxPlays
     return copies[part].flatMap { isFull || isOld($0) ? nil : $0 }
   }
@@ -62,9 +62,9 @@ final class OpenSamples {
 
   /// Drops the old copies that nothing has depended on.
   /// - Returns: the parts of the other old ones, which must be read again.
-  func partsToVerify() -> [Recounts.Part] {
+  func partsToVerify() -> [PlayPartition] {
     copies = copies.filter { $0.value.hasAdditions || !isOld($0.value) }
-    return copies.filter { isOld($0.value) }.keys.sorted { ($0.hour, $0.name) < ($1.hour, $1.name) }
+    return copies.filter { isOld($0.value) }.keys.sorted { ($0.hour, $0.region) < ($1.hour, $1.region) }
   }
 
   private func isOld(_ copy: Copy) -> Bool { clock.now - copy.readAt >= Self.maxAge }

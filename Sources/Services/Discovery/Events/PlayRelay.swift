@@ -8,6 +8,12 @@ import Titles
 import Web
 import World
 
+/// A partition of the plays' table.
+struct PlayPartition: Hashable {
+  var hour: Hour
+  var region: String
+}
+
 /// Plays of one region and hour, on their way.
 struct PlayBundle {
   struct Entry {
@@ -18,7 +24,7 @@ struct PlayBundle {
   /// A title's ID has at most 128 bytes.
   static let maxEntries = 1000
 
-  var part: Recounts.Part
+  var part: PlayPartition
   /// In the region's tree, whose root is 0.
   var position: Int
   var entries: [Entry]
@@ -27,7 +33,7 @@ struct PlayBundle {
 /// Loop-bound.
 final class PlayRelay {
   private struct Stop: Hashable {
-    var part: Recounts.Part
+    var part: PlayPartition
     var position: Int
   }
 
@@ -41,7 +47,7 @@ final class PlayRelay {
     queues = WorkQueues("plays", backlogHours: Hour.maxLate, plan: plan, session: session, world: world)
   }
 
-  func post(_ play: PlayBundle.Entry, to part: Recounts.Part) async throws(QueryFailure) {
+  func post(_ play: PlayBundle.Entry, to part: PlayPartition) async throws(QueryFailure) {
     try await post(PlayBundle(part: part, position: Int(play.digest % Int64(plan.queueCount)), entries: [play]))
   }
 
@@ -49,8 +55,8 @@ final class PlayRelay {
   ///   - sample: picks the plays that may be in a part's sample.
   ///   - keep: is given those that have reached the root.
   func relay(
-    in round: JobRound, sample: ([PlayBundle.Entry], Recounts.Part) -> [PlayBundle.Entry],
-    keep: ([PlayBundle.Entry], Recounts.Part) async throws -> Void
+    in round: JobRound, sample: ([PlayBundle.Entry], PlayPartition) -> [PlayBundle.Entry],
+    keep: ([PlayBundle.Entry], PlayPartition) async throws -> Void
   ) async {
     await round.each(queues.queues(in: round)) { queue in
       try await queues.poll(queue)
@@ -59,7 +65,6 @@ final class PlayRelay {
       }
       // The longest waiting first.
       await round.each(stops.sorted { $0.value[0].key < $1.value[0].key }) { stop, items in
-        guard !RequestContext.hasLackedQuorum else { return }
         let plays = sample(items.flatMap(\.message.entries), stop.part)
         if stop.position == 0 { try await keep(plays, stop.part) } else { try await forward(plays, from: stop) }
         try await queues.finish(items, in: queue)
@@ -74,15 +79,15 @@ final class PlayRelay {
     }
   }
 
-  private func post(_ bundle: PlayBundle) async throws(QueryFailure) {
-    try await queues.post([(bundle, XXH3.hash(Array(bundle.part.name.utf8)) &+ UInt64(bundle.position))])
+  func post(_ bundle: PlayBundle) async throws(QueryFailure) {
+    try await queues.post([(bundle, XXH3.hash(Array(bundle.part.region.utf8)) &+ UInt64(bundle.position))])
   }
 }
 
 extension PlayBundle: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.int32(Int32(truncatingIfNeeded: part.hour.number))
-    writer.lengthPrefixed(part.name)
+    writer.lengthPrefixed(part.region)
     writer.count(position)
     writer.count(entries.count)
     for entry in entries {
@@ -92,7 +97,7 @@ extension PlayBundle: ByteCodable {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    part = Recounts.Part(hour: Hour(number: Int64(try reader.int32())), name: try reader.lengthPrefixedString())
+    part = PlayPartition(hour: Hour(number: Int64(try reader.int32())), region: try reader.lengthPrefixedString())
     position = try reader.count(max: 1 << PlaybackShard.maxBits)
     entries = []
     for _ in 0..<(try reader.count(max: Self.maxEntries)) {

@@ -19,63 +19,52 @@ final class Popularity {
   private var versions: [String: Int64] = [:]
   private var accounts: [String: ChartAccounts] = [:]
   /// Plays above these are in no sample, and not written.
-  private var thresholds: [Recounts.Part: Int64] = [:]
-  private let plan: ShardPlan
+  private var thresholds: [PlayPartition: Int64] = [:]
   private let relay: PlayRelay
-  private let recounts: Recounts
   private let samples: OpenSamples
   private let session: AvailableSession
   private let shelf: Shelf
   private let secrets: SecretRing
   private let world: World
 
-  init(
-    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, plan: ShardPlan,
-    upheavals: @escaping () -> UInt64
-  ) {
+  init(session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, plan: ShardPlan) {
     self.session = session
     self.shelf = shelf
     self.secrets = secrets
     self.world = world
-    self.plan = plan
     relay = PlayRelay(plan: plan, session: session, world: world)
     samples = OpenSamples(clock: world.clock)
-    recounts = Recounts("plays", session: session, world: world, upheavals: upheavals)
   }
 
   private var now: Hour { Hour(atMilliseconds: world.clock.wallMilliseconds) }
 
   func count(_ play: Play) async throws {
-    let part = Recounts.Part(hour: Hour(atMilliseconds: play.atMilliseconds), name: play.viewer.region)
+    let part = PlayPartition(hour: Hour(atMilliseconds: play.atMilliseconds), region: play.viewer.region)
     // Whoever could say when he played would have a vote for each hour that is past.
     guard part.hour >= now - 1 else { return }
     let hourly = keyedDigest("play \(play.profile.userID) \(part.hour.number) \(play.videoID)")
     let tag = keyedDigest("account \(play.profile.userID) \(play.videoID)") & ChartAccounts.tagMask
     let digest = (hourly & ~ChartAccounts.tagMask) | tag
     guard digest <= thresholds[part] ?? .max else { return }
-    let entry = PlayBundle.Entry(digest: digest, videoID: play.videoID)
-    if plan.isInUse {
-      do throws(QueryFailure) { return try await relay.post(entry, to: part) } catch {
-        // Just after an upgrade, the queues' table may not exist yet.
-        guard error.saysSchemaIsMissing else { throw error }
-      }
-    }
-    try await recounts.write([SimpleStatement(Self.insertPlay, row(entry, in: part))], to: part)
+    try await relay.post(PlayBundle.Entry(digest: digest, videoID: play.videoID), to: part)
+  }
+
+  /// Has the stored plays counted again, unless some of them may have expired by then.
+  func mark(_ part: PlayPartition) async throws {
+    if part.hour >= now - Hour.maxLate { try await relay.post(PlayBundle(part: part, position: 0, entries: [])) }
   }
 
   private func keyedDigest(_ text: String) -> Int64 {
     hmacSHA256(key: secrets.first, Array(text.utf8)).prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) } & .max
   }
 
-  private func row(_ play: PlayBundle.Entry, in part: Recounts.Part) -> [CQLValue] {
-    [.text(part.name), part.hour.value, .int(play.digest), .text(play.videoID)]
+  private func row(_ play: PlayBundle.Entry, in part: PlayPartition) -> [CQLValue] {
+    [.text(part.region), part.hour.value, .int(play.digest), .text(play.videoID)]
   }
 
   // MARK: The node whose turn a region is
 
   func recount(in round: JobRound) async throws {
-    guard plan.isInUse else { return try await recounts.recount(in: round, recount) }
-    try await recounts.drain(in: round, recount)
     await relay.relay(in: round, sample: candidates) { plays, part in
       // Without new plays too: an earlier try may have stored them, and failed before it had made the chart.
       try await session.insert(
@@ -86,7 +75,7 @@ final class Popularity {
   }
 
   /// Those of the plays that may be in the sample, each once.
-  private func candidates(among plays: [PlayBundle.Entry], for part: Recounts.Part) -> [PlayBundle.Entry] {
+  private func candidates(among plays: [PlayBundle.Entry], for part: PlayPartition) -> [PlayBundle.Entry] {
     let threshold = thresholds[part] ?? .max
     var seen: Set<Int64> = []
     let distinct = plays.filter { $0.digest <= threshold && seen.insert($0.digest).inserted }
@@ -95,35 +84,33 @@ final class Popularity {
 
   /// - Parameter plays: have been stored.
   /// - Returns: its work, in rows.
-  private func count(adding plays: [PlayBundle.Entry], to part: Recounts.Part) async throws -> Int {
+  private func count(adding plays: [PlayBundle.Entry], to part: PlayPartition) async throws -> Int {
     guard let copy = samples.copy(of: part), try await timeOfCounts(of: part) == copy.countedAt else {
       return try await recount(part)
     }
     sometimes("plays counted without reading the sample")
     let timestamp = session.nextTimestamp()
     let all = try await samples.add(plays, to: copy, sampleSize: sampleSize, workers: world.workers)
-    guard !RequestContext.hasLackedQuorum else { return 0 }
     copy.countedAt = timestamp
     return try await publish(all, of: part, timestamp: timestamp)
   }
 
-  private func timeOfCounts(of part: Recounts.Part) async throws -> Int64? {
+  private func timeOfCounts(of part: PlayPartition) async throws -> Int64? {
     let select = "SELECT WRITETIME(sampled) AS at FROM marquee.play_counts WHERE region = ? AND hour = ?"
-    return try await session.execute(select, [.text(part.name), part.hour.value]).first?.optional("at")
+    return try await session.execute(select, [.text(part.region), part.hour.value]).first?.optional("at")
   }
 
-  private func recount(_ part: Recounts.Part) async throws -> Int {
+  private func recount(_ part: PlayPartition) async throws -> Int {
     let timestamp = session.nextTimestamp()
     let plays = try await storedPlays(of: part)
-    guard !RequestContext.hasLackedQuorum else { return plays.count }
     let work = try await publish(plays, of: part, timestamp: timestamp)
-    if !RequestContext.hasLackedQuorum { samples.keep(plays, of: part, countedAt: timestamp) }
+    samples.keep(plays, of: part, countedAt: timestamp)
     return plays.count + work
   }
 
   /// Stores a sample's counts and the chart.
   /// - Returns: its work, in rows.
-  private func publish(_ plays: [PlayBundle.Entry], of part: Recounts.Part, timestamp: Int64) async throws -> Int {
+  private func publish(_ plays: [PlayBundle.Entry], of part: PlayPartition, timestamp: Int64) async throws -> Int {
     let (sample, counts, accounts) = try await world.workers.run { [sampleSize] in
       let sample = PlaySample(plays, size: sampleSize)
       return (sample, sample.plays, ChartAccounts(plays))
@@ -131,17 +118,17 @@ final class Popularity {
     thresholds[part] = sample.threshold
     let insert = SimpleStatement(
       "INSERT INTO marquee.play_counts (region, hour, sampled, plays) VALUES (?, ?, ?, ?)",
-      [.text(part.name), part.hour.value, .double(sample.sampled), .map(counts)])
+      [.text(part.region), part.hour.value, .double(sample.sampled), .map(counts)])
     _ = try await session.execute([insert], timestampMicroseconds: timestamp)
     return try await makeChart(after: part, threshold: sample.threshold, watchedBy: accounts)
   }
 
   /// The sample and the next play beyond it, in the order of their digests.
-  private func storedPlays(of part: Recounts.Part) async throws -> [PlayBundle.Entry] {
+  private func storedPlays(of part: PlayPartition) async throws -> [PlayBundle.Entry] {
     var plays: [PlayBundle.Entry] = []
     try await session.scan(
       "SELECT digest, video_id FROM marquee.plays WHERE region = ? AND hour = ? LIMIT ?",
-      [.text(part.name), part.hour.value, .int(sampleSize + 1)], pageRows: 500, spawner: world.spawner
+      [.text(part.region), part.hour.value, .int(sampleSize + 1)], pageRows: 500, spawner: world.spawner
     ) { rows in
       for row in rows {
         plays.append(PlayBundle.Entry(digest: try row.required("digest"), videoID: try row.optional("video_id") ?? ""))
@@ -157,7 +144,7 @@ final class Popularity {
     for row in try await session.execute("SELECT region FROM marquee.chart_versions WHERE scope = 'all'") {
       let region: String = try row.required("region")
       for hour in hours {
-        let stored = try await storedPlays(of: Recounts.Part(hour: Hour(number: hour), name: region))
+        let stored = try await storedPlays(of: PlayPartition(hour: Hour(number: hour), region: region))
         let sample = PlaySample(stored, size: sampleSize)
         plays[region, default: [:]].merge(sample.allPlays, uniquingKeysWith: +)
       }
@@ -166,14 +153,14 @@ final class Popularity {
   }
 
   /// - Returns: its work, in rows of plays.
-  private func makeChart(after part: Recounts.Part, threshold: Int64, watchedBy latest: ChartAccounts) async throws
+  private func makeChart(after part: PlayPartition, threshold: Int64, watchedBy latest: ChartAccounts) async throws
     -> Int
   {
     let version = session.nextTimestamp()
     var (sum, work) = (DecayedPlays(hour: now), 0)
     try await session.scan(
       "SELECT hour, sampled, plays AS top, plays AS recent FROM marquee.play_counts WHERE region = ? AND hour > ?",
-      [.text(part.name), (now - Self.chartHours).value], pageRows: 4, spawner: world.spawner
+      [.text(part.region), (now - Self.chartHours).value], pageRows: 4, spawner: world.spawner
     ) { rows in
       for hour in try rows.map(DecayedPlays.init) {
         sum.add(hour)
@@ -181,18 +168,17 @@ final class Popularity {
       }
       return true
     }
-    var accounts = try await ChartAccounts.read(of: part.name, session)
-    guard !RequestContext.hasLackedQuorum else { return work }
+    var accounts = try await ChartAccounts.read(of: part.region, session)
     sum = sum.trimmed
     accounts.add(latest)
-    try await accounts.save(beside: sum, of: part.name, version: version, session)
+    try await accounts.save(beside: sum, of: part.region, version: version, session)
     let writes = [
       SimpleStatement(
         "INSERT INTO marquee.charts (region, version, hour, sampled, top, recent) VALUES (?, ?, ?, ?, ?, ?)",
-        [.text(part.name), .int(version), sum.hour.value, .double(sum.sampled), .map(sum.top), .map(sum.recent)]),
+        [.text(part.region), .int(version), sum.hour.value, .double(sum.sampled), .map(sum.top), .map(sum.recent)]),
       SimpleStatement(
         "INSERT INTO marquee.chart_versions (scope, region, version, hour, threshold) VALUES ('all', ?, ?, ?, ?)",
-        [.text(part.name), .int(version), part.hour.value, .int(threshold)]),
+        [.text(part.region), .int(version), part.hour.value, .int(threshold)]),
     ]
     _ = try await session.execute(writes, timestampMicroseconds: version)
     return work
@@ -209,7 +195,7 @@ final class Popularity {
     var watchers: [String: ChartAccounts] = [:]
     for row in listed {
       let region: String = try row.required("region")
-      let part = Recounts.Part(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), name: region)
+      let part = PlayPartition(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), region: region)
       thresholds[part] = min(thresholds[part] ?? .max, try row.optional("threshold") ?? .max)
       (regions[region], newest[region]) = (decayed[region], versions[region])
       watchers[region] = accounts[region]

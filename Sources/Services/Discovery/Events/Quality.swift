@@ -17,18 +17,13 @@ final class Quality {
   private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
   private static let insertEdgeSums = insert(
     into: "marquee.playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
-  private static let insertEvent = insertEvent(with: [])
-  /// Apart from the other, which must work before an upgrade has added the column.
-  private static let insertEdgeEvent = insertEvent(with: ["edge"])
+  private static let insertEvent = insert(
+    into: "marquee.playback_events",
+    columns: ["hour", "shard", "playback_session_id", "sequence"] + groups
+      + ["kind", "at", "duration_ms", "bitrate", "error", "edge"])
 
   private static func insert(into table: String, keys: [String]) -> String {
     insert(into: table, columns: ["hour"] + keys + QualitySums.Figure.allCases.map(\.rawValue))
-  }
-
-  private static func insertEvent(with more: [String]) -> String {
-    let key = ["hour", "shard", "playback_session_id", "sequence"]
-    let facts = ["kind", "at", "duration_ms", "bitrate", "error"]
-    return insert(into: "marquee.playback_events", columns: key + groups + facts + more)
   }
 
   private static func insert(into table: String, columns: [String]) -> String {
@@ -51,15 +46,16 @@ final class Quality {
     -> SimpleStatement
   {
     SimpleStatement(
-      batch.edge == nil ? Self.insertEvent : Self.insertEdgeEvent,
+      Self.insertEvent,
       [
         partition.hour.value, .int(partition.shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID),
         .text(region), .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
         .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
-      ] + (batch.edge.map { [.text($0)] } ?? []))
+        batch.edge.map { .text($0) } ?? .unset,
+      ])
   }
 
-  /// - Parameter consistency: nil for a local quorum, or else one replica.
+  /// - Parameter consistency: nil for a local quorum.
   func sumEvents(in partition: EventPartition, at consistency: Consistency?) async throws -> EventSums {
     let text =
       "SELECT video_id, region, device, edge, kind, duration_ms, bitrate FROM marquee.playback_events"
@@ -119,11 +115,8 @@ final class Quality {
   }
 
   /// Writes the sums that are larger than the stored ones.
-  /// - Parameter timestamp: in microseconds; nil for now.
   /// - Returns: its work, in rows read.
-  func saveTotals(
-    _ sums: EventSums, of hour: Hour, over stored: [EventSums.Group: QualitySums], at timestamp: Int64? = nil
-  ) async throws -> Int {
+  func saveTotals(_ sums: EventSums, of hour: Hour, over stored: [EventSums.Group: QualitySums]) async throws -> Int {
     var audienceRows: [[CQLValue]] = []
     var edgeRows: [[CQLValue]] = []
     for (group, counted) in sums.sorted {
@@ -138,7 +131,7 @@ final class Quality {
         edgeRows.append([hour.value, .text(videoID), .text(edge), .int(shard)] + figures)
       }
     }
-    let timestamp = timestamp ?? session.nextTimestamp()
+    let timestamp = session.nextTimestamp()
     try await session.insert(audienceRows, with: Self.insertSums, timestampMicroseconds: timestamp)
     try await session.insert(edgeRows, with: Self.insertEdgeSums, timestampMicroseconds: timestamp)
     return 4 * (audienceRows.count + edgeRows.count)

@@ -44,8 +44,6 @@ final class ShardPlan {
     self.clock = clock
   }
 
-  /// Below level 4, some nodes may know only the partitions of a whole hour and `Recounts`.
-  var isInUse: Bool { cluster.level().allows(.eventsByMinute) }
   var hasSeveralDatacenters: Bool { nodes.contains { $0 != nodes.first } }
   var queueCount: Int { max(1, (1 << (sizes.last?.bits ?? 0)) / Self.shardsPerQueue) }
 
@@ -55,9 +53,7 @@ final class ShardPlan {
 
   private var isTooSmall: Bool { (sizes.last?.bits ?? 0) < neededBits }
 
-  func playbackID(from id: UUID) -> UUID {
-    isInUse ? PlaybackShard.playbackID(from: id, bits: sizes.last?.bits ?? neededBits) : id
-  }
+  func playbackID(from id: UUID) -> UUID { PlaybackShard.playbackID(from: id, bits: sizes.last?.bits ?? neededBits) }
 
   func isSwept(bits: Int, minute: Int64) -> Bool {
     sizes.contains { $0.bits == bits && $0.since <= minute && minute < $0.until }
@@ -65,10 +61,11 @@ final class ShardPlan {
 
   func update(in round: JobRound) async throws {
     nodes = cluster.nodes()
-    guard isInUse else { return }
     if let lastRead, !isTooSmall, lastRead.nodes == nodes.count, clock.now - lastRead.at < Self.maxAge { return }
-    try await read()
-    guard isTooSmall, round.owns("event_shards"), !RequestContext.hasLackedQuorum else { return }
+    // One replica's list serves until a quorum's can be read.
+    guard try await OutagePolicy.acceptingOneReplica(read).hadQuorum else { return }
+    lastRead = (nodes.count, clock.now)
+    guard isTooSmall, round.owns("event_shards") else { return }
     _ = try await session.execute(
       "INSERT INTO marquee.event_shards (scope, bits, since) VALUES ('all', ?, ?)",
       [.int(neededBits), .int(clock.wallMilliseconds / 60_000 - Self.backdatedMinutes)])
@@ -86,6 +83,5 @@ final class ShardPlan {
       found.append(size)
     }
     if found.count >= sizes.count { sizes = found }
-    if !RequestContext.hasLackedQuorum { lastRead = (nodes.count, clock.now) }
   }
 }

@@ -8,7 +8,7 @@ import World
 
 /// Loop-bound.
 final class SumTree {
-  /// An empty source of the root. It says that the tree includes what was counted below level 4.
+  /// An empty source of the root. It says that the tree includes the events behind an earlier release's totals.
   private static let adoptedSource = -1
 
   var partialSums: PartialSums
@@ -33,7 +33,7 @@ final class SumTree {
   /// Adds a node's sources up, and passes the result to its parent or, from the root, to the hour's totals.
   /// - Returns: nil if it must be tried again.
   func merge(_ node: SumNode) async throws -> PartialSums.Total? {
-    guard var total = try await partialSums.total(of: node), !RequestContext.hasLackedQuorum else { return nil }
+    guard var total = try await partialSums.total(of: node) else { return nil }
     if let parent = node.parent {
       try await pass(total.sums, as: node.source, to: parent)
       return total
@@ -41,7 +41,7 @@ final class SumTree {
     let stored = try await quality.totals(of: node.hour)
     if total.events[Self.adoptedSource] == nil {
       if !stored.isEmpty { try await countHourShards(of: node) }
-      guard let whole = try await partialSums.total(of: node), !RequestContext.hasLackedQuorum else { return nil }
+      guard let whole = try await partialSums.total(of: node) else { return nil }
       try await partialSums.save(EventSums(), as: Self.adoptedSource, of: node)
       total = whole
     }

@@ -16,6 +16,8 @@ final class SumWorker {
     var nextCount: Instant
   }
 
+  /// By then the writes that a mark stands for have ended.
+  private static let markLifetime = Duration.seconds(40)
   /// While its marks last, a large partition is counted less often than a small one.
   private static let pausePerEvent = Duration.milliseconds(20)
   private static let maxPause = Duration.seconds(60)
@@ -58,7 +60,7 @@ final class SumWorker {
     progress[queue] = progress[queue]?.filter { marks[$0.key] != nil }
     let deadline = clock.now + Self.countingTime
     await round.each(marks.sorted { $0.key > $1.key }) { partition, marks in
-      guard clock.now < deadline, !RequestContext.hasLackedQuorum else { return }
+      guard clock.now < deadline else { return }
       try await count(partition, marks, in: queue, round)
     }
   }
@@ -67,7 +69,7 @@ final class SumWorker {
   private func count(_ partition: EventPartition, _ marks: [Item], in queue: Int, _ round: JobRound) async throws {
     var state = progress[queue]?[partition] ?? Progress(nextCount: clock.now)
     guard clock.now >= state.nextCount else { return }
-    var ended = marks.filter { clock.now - $0.seenAt >= Recounts.quiet }
+    var ended = marks.filter { clock.now - $0.seenAt >= Self.markLifetime }
     var pause = Duration.zero
     let events: Int64
     do {
@@ -78,7 +80,6 @@ final class SumWorker {
       ended = []
       events = try await tree.count(partition, at: nil, known: state.events)
     }
-    guard !RequestContext.hasLackedQuorum else { return }
     state.events = max(state.events, events)
     state.nextCount = clock.now + max(pause, min(Self.maxPause, Self.pausePerEvent * events))
     progress[queue, default: [:]][partition] = state
@@ -99,7 +100,7 @@ final class SumWorker {
       if case .merge(let node, _, _) = item.message, node.depth == depth { tasks[node, default: []].append(item) }
     }
     await round.each(tasks.sorted { $0.key > $1.key }) { node, tasks in
-      guard !RequestContext.hasLackedQuorum, let total = try await tree.merge(node) else { return }
+      guard let total = try await tree.merge(node) else { return }
       // A task from another datacenter may arrive before its sums.
       let done = tasks.filter { task in
         guard case .merge(_, let source, let events) = task.message else { return false }

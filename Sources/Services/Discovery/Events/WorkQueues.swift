@@ -1,5 +1,6 @@
 // Durable queues of counting work, one for every few nodes. Any node posts to a queue, and only its owner reads it.
-// A message stays until the owner has finished with it, so it is handled at least once.
+// A message stays until the owner has finished with it, so it is handled at least once. The owner works in a job that
+// needs a quorum, since one replica may lack messages or the rows that they stand for.
 
 import Base
 import Sessions
@@ -142,7 +143,6 @@ final class WorkQueues<Message: ByteCodable> {
       state.lastLookBack = world.clock.now
       state.lookBacks += 1
     }
-    guard !RequestContext.hasLackedQuorum else { return }
     state.recent = min(reached, began - Self.pollOverlapMicroseconds)
     if recent == nil { state.from = min(reached, began - Self.overlapMicroseconds) }
     let minute = state.pending.keys.reduce(state.from) { min($0, $1.at) } / 60_000_000
@@ -151,12 +151,11 @@ final class WorkQueues<Message: ByteCodable> {
     state.savedMinute = minute
   }
 
-  /// Does nothing if the round has lacked a quorum, since its work may then be incomplete.
   func finish(_ items: [Item], in queue: Int) async throws {
     let text =
       "DELETE FROM marquee.count_queues USING TIMESTAMP ? WHERE kind = ? AND queue = ? AND hour = ? AND at = ?"
       + " AND id = ?"
-    for start in stride(from: 0, to: items.count, by: 32) where !RequestContext.hasLackedQuorum {
+    for start in stride(from: 0, to: items.count, by: 32) {
       let keys = items[start...].prefix(32).map(\.key)
       _ = try await session.execute(keys.map { SimpleStatement(text, [.int($0.at)] + values(of: $0, in: queue)) })
       await trimmer.noteRemovals(keys.count, from: [.text(kind), .int(queue), keys[0].hour.value])
@@ -204,5 +203,12 @@ final class WorkQueues<Message: ByteCodable> {
       return true
     }
     return stop
+  }
+}
+
+extension JobRound {
+  /// Pauses for about ten times as long as the rows took.
+  func throttle(afterRows rows: Int) async throws {
+    if rows > 0 { try await throttle(for: .microseconds(rows * 150)) }
   }
 }
