@@ -44,12 +44,11 @@ public final class ArtworkService {
 
   public init(
     session: AvailableSession, shelf: Shelf, converter: Converter, world: World,
-    featureLevel: @escaping () -> FeatureLevel, drawnPoster: @escaping DrawnPoster
+    featureLevel _: (() -> FeatureLevel)? = nil, drawnPoster: @escaping DrawnPoster
   ) {
     store = ArtworkStore(session: session)
     journal = EditJournal(
-      "artwork", session: session, world: world, featureLevel: featureLevel,
-      apply: ArtworkStore(session: session.atQuorum).apply)
+      "artwork", session: session, world: world, apply: ArtworkStore(session: session.atQuorum).apply)
     self.shelf = shelf
     self.converter = converter
     self.drawnPoster = drawnPoster
@@ -63,6 +62,7 @@ public final class ArtworkService {
   /// - Parameter still: a frame of the film, as JPEG.
   /// - Throws: where ffmpeg, the disk or the store fails; it may be tried again.
   public func take(still: [UInt8], of videoID: String) async throws {
+    let store = ArtworkStore(session: store.session.acceptingOneReplica)
     for kind in [ArtworkKind.poster, .backdrop, .thumbnail] {
       try await store.put(resized(still, kind, from: .frame), kind, of: videoID, from: .frame)
     }

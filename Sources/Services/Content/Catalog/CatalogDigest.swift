@@ -48,27 +48,16 @@ struct SweepRecord {
   /// Nil until it has ended.
   var digest: Int64?
 
-  /// Does nothing until an upgrade has added the table.
   func publish(in session: AvailableSession) async throws {
-    do {
-      _ = try await session.execute(
-        "INSERT INTO marquee.catalog_digest (id, digest, began_at) VALUES (?, ?, ?)",
-        [digest == nil ? 1 : 0, digest.map { .int($0) } ?? .unset, .timestamp(beganMilliseconds)])
-    } catch {
-      guard error.saysSchemaIsMissing else { throw error }
-    }
+    _ = try await session.execute(
+      "INSERT INTO marquee.catalog_digest (id, digest, began_at) VALUES (?, ?, ?)",
+      [digest == nil ? 1 : 0, digest.map { .int($0) } ?? .unset, .timestamp(beganMilliseconds)])
   }
 
   /// The last sweep that has ended, and the last that has begun.
   static func latest(in session: AvailableSession) async throws -> [SweepRecord] {
-    let rows: Rows
-    do {
-      rows = try await session.sharing(maxAge: .milliseconds(500)).execute(
-        "SELECT digest, began_at FROM marquee.catalog_digest WHERE id IN (0, 1)")
-    } catch {
-      guard error.saysSchemaIsMissing else { throw error }
-      return []
-    }
+    let rows = try await session.sharing(maxAge: .milliseconds(500)).execute(
+      "SELECT digest, began_at FROM marquee.catalog_digest WHERE id IN (0, 1)")
     return try rows.map {
       SweepRecord(beganMilliseconds: try $0.required("began_at"), digest: try $0.optional("digest"))
     }

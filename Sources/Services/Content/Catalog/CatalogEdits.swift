@@ -16,8 +16,7 @@ struct CatalogEdits {
     self.store = store.atQuorum
     self.index = index
     clock = world.clock
-    journal = EditJournal(
-      "titles", session: store.session, world: world, featureLevel: store.featureLevel, apply: self.store.apply)
+    journal = EditJournal("titles", session: store.session, world: world, apply: self.store.apply)
   }
 
   /// - Parameter body: may run again. If it throws, nothing is changed.

@@ -68,31 +68,29 @@ final class CatalogIndex {
 
   var sharesScans: Bool { !shelf.isWhole && isClusterLarge }
 
-  /// One round.
+  /// One round. The shelf is filled and kept up from one replica too, but then stays in doubt, and vouches for no other.
   func update() async throws {
     if !shelf.isWhole { isClusterLarge = nodeCount() > Self.maxUnsharedScans }
-    var isDone = false
-    defer { if !isDone || RequestContext.hasLackedQuorum { doubt() } }
-    try await keepUp()
+    var isSure = false
+    defer { if !isSure { doubt() } }
+    let hadQuorum = try await OutagePolicy.acceptingOneReplica(keepUp).hadQuorum
     if sweeps.isHourOver(now: world.clock.now) { doubt() }
     // A single replica may know less than the shelf does.
-    if shelf.isWhole, !RequestContext.hasLackedQuorum { try await compareWithLastSweep() }
-    if !shelf.isWhole || (sweeps.isDue(now: world.clock.now) && !RequestContext.hasLackedQuorum) {
+    if shelf.isWhole, hadQuorum { try await compareWithLastSweep() }
+    if !shelf.isWhole || (sweeps.isDue(now: world.clock.now) && hadQuorum) {
       var record = SweepRecord(beganMilliseconds: world.clock.wallMilliseconds)
       sweeps.began(now: world.clock.now)
       defer { sweeps.ended(now: world.clock.now) }
       if shelf.isWhole, sweepSharers() > 1 { try await record.publish(in: store.session) }
+      // Shared pages are older than the record would claim.
       let wasShared = sharesScans
-      try await sweep()
-      if wasShared {
-        // Its pages are older than its record would claim.
-        doubt()
-      } else if sweepSharers() > 1, !RequestContext.hasLackedQuorum {
+      guard try await OutagePolicy.acceptingOneReplica(sweep).hadQuorum, hadQuorum, !wasShared else { return }
+      if sweepSharers() > 1 {
         record.digest = digest.value(with: shelf)
         try await record.publish(in: store.session)
       }
     }
-    isDone = true
+    isSure = hadQuorum
   }
 
   private func doubt() {
@@ -108,7 +106,7 @@ final class CatalogIndex {
       if !covering.isEmpty { sweeps.waitForOther(now: world.clock.now, random: world.entropy.next) }
       return
     }
-    guard published == digest.value(with: shelf), !RequestContext.hasLackedQuorum else { return }
+    guard published == digest.value(with: shelf) else { return }
     sometimes("catalogue confirmed by another node's sweep")
     sweeps.began(now: world.clock.now)
     sweeps.ended(now: world.clock.now)

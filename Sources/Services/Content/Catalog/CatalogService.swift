@@ -98,8 +98,7 @@ public final class CatalogService: TitleSource {
   var facts: BrowsingFacts { BrowsingFacts(lookup: lookup, clock: world.clock) }
 
   var pages: TitlePages {
-    let positions = EpisodePositions(
-      session: store.session, shelf: shelf, spawner: world.spawner, featureLevel: store.featureLevel)
+    let positions = EpisodePositions(session: store.session, shelf: shelf, spawner: world.spawner)
     return TitlePages(facts: facts, positions: positions, session: store.session, shelf: shelf)
   }
 

@@ -144,7 +144,6 @@ struct CatalogStore {
     var isTold = false
     defer { if !isTold { for one in edit.titles { changes.owe(one.title.id) } } }
     let purged = edit.titles.filter(\.isPurged).map(\.title.id)
-    let hasChunks = featureLevel().allows(.orderedEdits)
     let changed = edit.titles.filter { !$0.columns.isEmpty }
     func insert(_ one: TitleWrite) -> SimpleStatement { TitleTable.insert(one.title, columns: one.columns) }
     // Viewers read meanwhile. They must see no title without its state, and no episode without its own entry.
@@ -158,7 +157,7 @@ struct CatalogStore {
     var deletions = edit.titles.flatMap { one in one.removedEpisodes.map { TitleTable.delete($0, of: one.title.id) } }
     for id in purged {
       deletions += [TitleTable.delete(id), TitleTable.deleteEpisodes(of: id)]
-      deletions += TitleVersions.deleteAll(of: id, hasChunks: hasChunks)
+      deletions += TitleVersions.deleteAll(of: id)
     }
     try await write(deletions, at: timestamp)
     for one in changed { shelf.expect(one.title.id) }

@@ -98,7 +98,6 @@ final class CatalogTransaction {
   /// - Throws: a problem if it would not work as it is meant, or would pass a limit.
   func check(_ title: Title) async throws -> CheckedTitle {
     let old = try await self.title(title.id)
-    try checkFeatureLevel(title)
     let oldSize = old.map { sizes[$0.id] ?? TitleLimits.size(of: $0) } ?? 0
     let size = old.map { TitleLimits.size(of: title, replacing: $0, ofSize: oldSize) } ?? TitleLimits.size(of: title)
     try TitleLimits.check(title, size: size, oldSize: oldSize)
@@ -144,16 +143,6 @@ final class CatalogTransaction {
     if series.episodes.elementsEqual(others, by: { $0.id == $1.id }) { return [] }
     let ids = Set(others.map(\.id))
     return series.episodes.filter { !ids.contains($0.id) && !$0.id.isEmpty }
-  }
-
-  private func checkFeatureLevel(_ title: Title) throws(Problem) {
-    // An older node would drop them when it saves the title. Directors pass, so that files with them still import.
-    if title.trailerID != nil || title.hasLicensor {
-      try FeatureGate.trailersAndLicensors.require(for: "A trailer or a licensor", at: store.featureLevel())
-    }
-    if title.isAnnounced {
-      try FeatureGate.announcementsAndDeletions.require(for: "An announcement", at: store.featureLevel())
-    }
   }
 
   private func check(_ entry: Title, joining series: Title) async throws {

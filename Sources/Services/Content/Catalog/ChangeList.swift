@@ -74,11 +74,11 @@ final class ChangeList {
 
   /// Says what is owed; it stays so until a quorum has it.
   func tell() async {
-    guard !owed.isEmpty, !RequestContext.hasLackedQuorum else { return }
+    guard !owed.isEmpty else { return }
     let ids = owed.sorted()
     owed = []
-    let isWritten = (try? await session.execute(ids.map { statement($0, .touched) })) != nil
-    if !isWritten || RequestContext.hasLackedQuorum { ids.forEach(owe) }
+    let changes = ids.map { statement($0, .touched) }
+    do { _ = try await session.needingQuorum.execute(changes) } catch { ids.forEach(owe) }
   }
 
   // MARK: Following

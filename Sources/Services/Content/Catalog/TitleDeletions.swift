@@ -35,7 +35,7 @@ public final class TitleDeletions: Service {
   private let world: World
   private let removeMedia: (_ videoID: String) async throws -> Void
 
-  /// - Parameter removeMedia: deletes other services' rows about an ID. It may be called again.
+  /// - Parameter removeMedia: deletes other services' rows about an ID, at a quorum. It may be called again.
   public init(_ catalog: CatalogService, removeMedia: @escaping (String) async throws -> Void) {
     lookup = catalog.lookup
     edits = catalog.edits
@@ -79,14 +79,12 @@ public final class TitleDeletions: Service {
   public func purgedTitles() async throws -> [String: DeletedTitle] {
     var titles: [String: DeletedTitle] = [:]
     let select = "SELECT series_id, title FROM marquee.deleted_titles"
-    try await ifTableExists {
-      try await store.session.scan(select, pageRows: 200, spawner: world.spawner) { rows in
-        for row in rows {
-          guard let title = Title(stored: try row.required("title")) else { continue }
-          titles[title.id] = DeletedTitle(title, seriesID: try row.optional("series_id"))
-        }
-        return true
+    try await store.session.scan(select, pageRows: 200, spawner: world.spawner) { rows in
+      for row in rows {
+        guard let title = Title(stored: try row.required("title")) else { continue }
+        titles[title.id] = DeletedTitle(title, seriesID: try row.optional("series_id"))
       }
+      return true
     }
     return titles
   }
@@ -106,7 +104,6 @@ public final class TitleDeletions: Service {
   }
 
   private func delete(_ request: WebRequest) async throws -> TitleDeletion {
-    try FeatureGate.announcementsAndDeletions.require(for: "A deletion", at: store.featureLevel())
     var deletion = TitleDeletion()
     try await edits.perform(for: request) { transaction in
       let entry = try await entry(request, in: transaction.entry)
@@ -168,7 +165,6 @@ public final class TitleDeletions: Service {
   }
 
   private func archiveAndRemoveMedia(of title: Title, seriesID: String?) async throws {
-    try RequestContext.requireQuorum()
     // Viewing is recorded under an episode's own ID only if it has a licensor.
     if seriesID == nil || title.hasLicensor {
       var kept = Title(id: title.id, title: title.title.isEmpty ? title.id : title.title)
@@ -179,6 +175,5 @@ public final class TitleDeletions: Service {
         [.text(title.id), seriesID.map { .text($0) } ?? .unset, .text(kept.json.text)])
     }
     try await removeMedia(title.id)
-    try RequestContext.requireQuorum()
   }
 }

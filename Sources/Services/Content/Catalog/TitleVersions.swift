@@ -104,11 +104,8 @@ struct TitleVersions {
       [.text(id), .text(version.name), .timestamp(atMilliseconds), .text(editor), .text(version.text)])
   }
 
-  /// - Parameter hasChunks: whether the feature level allows them. Their table may be missing until then.
-  static func deleteAll(of id: String, hasChunks: Bool) -> [SimpleStatement] {
-    let versions = SimpleStatement("DELETE FROM marquee.title_versions WHERE video_id = ?", [.text(id)])
-    let chunks = SimpleStatement("DELETE FROM marquee.title_version_chunks WHERE video_id = ?", [.text(id)])
-    return hasChunks ? [versions, chunks] : [versions]
+  static func deleteAll(of id: String) -> [SimpleStatement] {
+    tables.map { SimpleStatement("DELETE FROM \($0.qualifiedName) WHERE video_id = ?", [.text(id)]) }
   }
 
   static let tables = [

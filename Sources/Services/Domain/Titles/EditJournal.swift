@@ -81,7 +81,6 @@ public final class EditJournal<Edit: JournaledEdit> {
   private let name: String
   private let session: AvailableSession
   private let world: World
-  private let featureLevel: () -> FeatureLevel
   private let apply: Apply
   private let leases: Leases
   private let turns = Turns<String>()
@@ -90,14 +89,10 @@ public final class EditJournal<Edit: JournaledEdit> {
   private var idleSince: Instant
 
   /// - Parameter apply: must write through `AvailableSession.atQuorum`.
-  public init(
-    _ name: String, session: AvailableSession, world: World, featureLevel: @escaping () -> FeatureLevel,
-    apply: @escaping Apply
-  ) {
+  public init(_ name: String, session: AvailableSession, world: World, apply: @escaping Apply) {
     self.name = name
     self.session = session
     self.world = world
-    self.featureLevel = featureLevel
     self.apply = apply
     leases = Leases(
       session: session.strong, clock: world.clock, table: EditJournalTables.heads.qualifiedName, key: "name")
@@ -115,22 +110,14 @@ public final class EditJournal<Edit: JournaledEdit> {
     try await pauseForOtherNodes()
     defer { idleSince = world.clock.now }
     while true {
-      do {
-        if try await attempt(plan, holding: acquire(before: deadline)) { return }
-        sometimes("an edit lost its lease before its commit")
-      } catch let failure as QueryFailure where failure.saysSchemaIsMissing && !featureLevel().allows(.orderedEdits) {
-        // An upgrade has yet to add the tables.
-        if let edit = try await plan() { try await apply(edit, timestamp(for: edit, after: 0)) }
-        return
-      }
+      if try await attempt(plan, holding: acquire(before: deadline)) { return }
+      sometimes("an edit lost its lease before its commit")
     }
   }
 
   /// Runs reads so that they see no part of an edit without the rest, unless there is no quorum.
   public func read<Value>(_ body: () async throws -> Value) async throws -> Value {
-    guard let before = try? await session.read(JournalHead.read(name)), !RequestContext.hasLackedQuorum else {
-      return try await body()
-    }
+    guard let before = try? await session.needingQuorum.read(JournalHead.read(name)) else { return try await body() }
     if before.editID == nil {
       let value = try await body()
       let after = (try? await session.read(JournalHead.read(name))) ?? before
@@ -149,9 +136,8 @@ public final class EditJournal<Edit: JournaledEdit> {
   public func job(named jobName: String) -> BackgroundJob {
     BackgroundJob(jobName, every: .seconds(2)) { [self] round in
       guard round.owns(jobName) else { return }
-      let head = try await ifTableExists { try await session.read(JournalHead.read(name)) }
-      guard let head, head.editID != nil, isFree(head), !RequestContext.hasLackedQuorum else { return }
-      try await perform { nil }
+      let head = try await session.read(JournalHead.read(name))
+      if head.editID != nil, isFree(head) { try await perform { nil } }
     }
   }
 
@@ -258,7 +244,7 @@ public final class EditJournal<Edit: JournaledEdit> {
   private func finish(_ edit: Edit, id: UUID, at timestamp: Int64) async throws {
     do {
       try await apply(edit, timestamp)
-    } catch QueryFailure.invalid(let reason) where !QueryFailure.invalid(reason).saysSchemaIsMissing {
+    } catch QueryFailure.invalid(let reason) {
       // The store will never take it, as with a lowered size limit, and it must not block all later edits.
       await discard(id, at: timestamp)
       throw QueryFailure.invalid(reason)

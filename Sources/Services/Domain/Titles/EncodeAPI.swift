@@ -74,11 +74,11 @@ public struct TitleEncoding: APIObject {
     field("encoding_profile", &profile)
     field("manifests", &manifests)
     field("variants", &variants)
-    field("audio_tracks", &audioTracks, kind: .array(of: .object(EncodedAudioTrack.fields)))
-    field("subtitle_tracks", &subtitleTracks, kind: .array(of: .object(ListedTrack.fields)))
-    field("chapters", &chapters, ListedChapter.note, kind: .array(of: .object(ListedChapter.fields)))
+    field("audio_tracks", &audioTracks, kind: [EncodedAudioTrack].apiKind(isRequest: false))
+    field("subtitle_tracks", &subtitleTracks, kind: [ListedTrack].apiKind(isRequest: false))
+    field("chapters", &chapters, ListedChapter.note, kind: [ListedChapter].apiKind(isRequest: false))
     field("quality", &quality, QualityReport.note)
-    field("drm", &drm, kind: .object(DRMAccess.fields))
+    field("drm", &drm, kind: DRMAccess.apiKind(isRequest: false))
     field("report", &report)
   }
 }

@@ -28,6 +28,16 @@ public struct EpisodePosition: APIObject {
 
 /// Loop-bound.
 public struct EpisodePositions {
+  /// What a search of the profile's other rows has read.
+  private struct Findings {
+    /// Under the series itself.
+    let stored: SeriesProgress
+    let all: [EpisodePosition]
+    let moved: MovedEpisodes
+    /// A bookmark that is newer than the series' own.
+    let newest: MovedEpisodes.MovedBookmark?
+  }
+
   public static let table = ServiceTable(
     "marquee.episode_positions",
     """
@@ -51,13 +61,11 @@ public struct EpisodePositions {
   private let session: AvailableSession
   private let shelf: Shelf
   private let spawner: Spawner
-  private let featureLevel: () -> FeatureLevel
 
-  public init(session: AvailableSession, shelf: Shelf, spawner: Spawner, featureLevel: @escaping () -> FeatureLevel) {
+  public init(session: AvailableSession, shelf: Shelf, spawner: Spawner, featureLevel _: (() -> FeatureLevel)? = nil) {
     self.session = session
     self.shelf = shelf
     self.spawner = spawner
-    self.featureLevel = featureLevel
   }
 
   // MARK: Reading
@@ -67,18 +75,12 @@ public struct EpisodePositions {
     let latest = spawner.begin {
       try await session.read(ViewingTable.latestViewings(of: profileID, limit: Self.latestViewings))
     }
-    var stored = try await self.stored(under: series.id, profileID)
-    let search = stored.entries.removeValue(forKey: Self.searchMark)
-    var progress = stored
-    let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
-    if let last = try bookmark?.bookmark {
-      progress.bookmark = last
-      add(last, of: series, timestamp: writtenAt, to: &progress)
+    var progress = SeriesProgress()
+    let found = try await OutagePolicy.acceptingOneReplica {
+      try await gather(series, profileID, bookmark: bookmark, into: &progress)
     }
-    if search?.resumeMilliseconds != series.episodesDigest {
-      if search == nil, bookmark != nil { try await addHistory(of: series, profileID, to: &progress) }
-      try await addMovedEpisodes(of: series, profileID, to: &progress, stored: stored, bookmarkTimestamp: writtenAt)
-    }
+    // The copy ends the searching, so what one replica lacks would never be found.
+    if found.hadQuorum, let findings = found.value { try await copy(findings, progress, of: series, profileID) }
     // A player may have had its bookmark overwritten by one that did not notice it, and then have lost its node.
     let ids = series.episodeIDs
     for row in (try? await latest.result().get()) ?? [] {
@@ -94,6 +96,37 @@ public struct EpisodePositions {
     try await read(Self.select, [.uuid(profileID)]).filter { $0.episodeID != Self.searchMark }
   }
 
+  /// - Returns: nil if the profile's other rows were not searched.
+  private func gather(_ series: Title, _ profileID: UUID, bookmark: ViewingRow?, into progress: inout SeriesProgress)
+    async throws -> Findings?
+  {
+    var stored = try await self.stored(under: series.id, profileID)
+    let mark = stored.entries.removeValue(forKey: Self.searchMark)
+    progress = stored
+    let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
+    if let last = try bookmark?.bookmark {
+      progress.bookmark = last
+      add(last, of: series, timestamp: writtenAt, to: &progress)
+    }
+    guard mark?.resumeMilliseconds != series.episodesDigest else { return nil }
+    let all: [EpisodePosition]
+    let moved: MovedEpisodes
+    do {
+      (all, moved) = try await search(for: series, profileID)
+    } catch let failure as QueryFailure where failure.lacksReplicas {
+      return nil
+    }
+    // The caller's bookmark may be from a replica that lacks it.
+    if mark == nil, bookmark != nil || moved.hasOwnBookmark {
+      try await addHistory(of: series, profileID, to: &progress)
+    }
+    for position in moved.positions { progress.merge(position.entry, as: position.episodeID) }
+    for one in moved.bookmarks { add(one.bookmark, of: series, timestamp: one.timestamp, to: &progress) }
+    let newest = moved.bookmarks.last.flatMap { $0.timestamp > writtenAt ? $0 : nil }
+    if let newest { progress.bookmark = newest.bookmark }
+    return Findings(stored: stored, all: all, moved: moved, newest: newest)
+  }
+
   private func stored(under seriesID: String, _ profileID: UUID) async throws -> SeriesProgress {
     var stored = SeriesProgress()
     for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(seriesID)]) {
@@ -104,19 +137,17 @@ public struct EpisodePositions {
 
   private func read(_ text: String, _ values: [CQLValue]) async throws -> [EpisodePosition] {
     var found: [EpisodePosition] = []
-    try await ifTableExists {
-      try await session.scan(text, values, pageRows: 5000, spawner: spawner) { rows in
-        for row in rows {
-          let entry = try SeriesProgress.Entry(
-            resumeMilliseconds: row.optional("position_ms") ?? 0, isWatched: row.optional("is_watched") ?? false,
-            timestamp: row.optional("written_at") ?? 0, markTimestamp: row.optional("marked_at") ?? .min)
-          found.append(
-            try EpisodePosition(
-              profileID: row.required("profile_id"), seriesID: row.required("series_id"),
-              episodeID: row.required("episode_id"), entry: entry))
-        }
-        return true
+    try await session.scan(text, values, pageRows: 5000, spawner: spawner) { rows in
+      for row in rows {
+        let entry = try SeriesProgress.Entry(
+          resumeMilliseconds: row.optional("position_ms") ?? 0, isWatched: row.optional("is_watched") ?? false,
+          timestamp: row.optional("written_at") ?? 0, markTimestamp: row.optional("marked_at") ?? .min)
+        found.append(
+          try EpisodePosition(
+            profileID: row.required("profile_id"), seriesID: row.required("series_id"),
+            episodeID: row.required("episode_id"), entry: entry))
       }
+      return true
     }
     return found
   }
@@ -138,37 +169,24 @@ public struct EpisodePositions {
     }
   }
 
-  /// Reads all of the profile's positions, and copies those that `stored` lacks, with their own timestamps.
-  private func addMovedEpisodes(
-    of series: Title, _ profileID: UUID, to progress: inout SeriesProgress, stored: SeriesProgress,
-    bookmarkTimestamp: Int64
-  ) async throws {
-    let all: [EpisodePosition]
-    let moved: MovedEpisodes
-    do { (all, moved) = try await search(for: series, profileID) } catch  where RequestContext.hasLackedQuorum {
-      return
-    }
-    for position in moved.positions { progress.merge(position.entry, as: position.episodeID) }
-    for one in moved.bookmarks { add(one.bookmark, of: series, timestamp: one.timestamp, to: &progress) }
-    var copies = progress.entries.filter { $1 != stored[$0] }.sorted { $0.key < $1.key }.map {
+  /// Stores the positions that the series lacks, with their own timestamps.
+  private func copy(_ found: Findings, _ progress: SeriesProgress, of series: Title, _ profileID: UUID) async throws {
+    var copies = progress.entries.filter { $1 != found.stored[$0] }.sorted { $0.key < $1.key }.map {
       Self.insert($1, as: $0, of: series.id, profileID, clearsMark: $1.markTimestamp > .min)
     }
-    let newest = moved.bookmarks.last.flatMap { $0.timestamp > bookmarkTimestamp ? $0 : nil }
-    if let newest { progress.bookmark = newest.bookmark }
-    guard featureLevel().allows(.episodePositions), !RequestContext.hasLackedQuorum else { return }
-    copies += all.filter { $0.seriesID != series.id && isOutdatedMark($0) }.map {
+    copies += found.all.filter { $0.seriesID != series.id && isOutdatedMark($0) }.map {
       Self.insertSearchMark(
         digest: 0, of: $0.seriesID, profileID, timestamp: max(session.nextTimestamp(), $0.entry.timestamp + 1))
     }
     try await write(copies)
-    if let newest {
+    if let newest = found.newest {
       let copy = ViewingTable.setBookmark(
         newest.bookmark, of: series.id, profileID: profileID, atMilliseconds: newest.timestamp / 1000)
       _ = try await session.execute(copy, timestampMicroseconds: newest.timestamp)
     }
     // A series that the profile has only looked at leaves no trace.
     guard !progress.entries.isEmpty || progress.bookmark != nil else { return }
-    if !moved.positions.isEmpty || !moved.bookmarks.isEmpty {
+    if !found.moved.positions.isEmpty || !found.moved.bookmarks.isEmpty {
       // A removal of this series from the history hides older copies. Then the search is repeated each time.
       let written = try await self.stored(under: series.id, profileID)
       guard progress.entries.allSatisfy({ written[$0.key].timestamp >= $0.value.timestamp }) else { return }
@@ -223,13 +241,11 @@ public struct EpisodePositions {
 
   public func forgetAll(of profileID: UUID, timestamp: Int64) async throws {
     let deletion = SimpleStatement(Self.delete, [.uuid(profileID)])
-    try await ifTableExists { try await session.execute(deletion, timestampMicroseconds: timestamp) }
+    _ = try await session.execute(deletion, timestampMicroseconds: timestamp)
   }
 
-  /// Empty while the table is not in use.
   public func deletions(of seriesID: String, profileID: UUID) -> [SimpleStatement] {
-    guard featureLevel().allows(.episodePositions) else { return [] }
-    return [SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])]
+    [SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])]
   }
 
   /// Deletes what other titles have about a series' episodes, or the next search would bring it back.
@@ -250,11 +266,9 @@ public struct EpisodePositions {
     return moved.bookmarks.map(\.videoID)
   }
 
-  /// An older node's erasure would miss these rows.
   private func write(_ statements: [SimpleStatement]) async throws {
-    guard featureLevel().allows(.episodePositions) else { return }
     for start in stride(from: 0, to: statements.count, by: Self.concurrentWrites) {
-      try await ifTableExists { try await session.execute(Array(statements[start...].prefix(Self.concurrentWrites))) }
+      _ = try await session.execute(Array(statements[start...].prefix(Self.concurrentWrites)))
     }
   }
 

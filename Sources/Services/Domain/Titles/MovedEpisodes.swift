@@ -16,12 +16,14 @@ struct MovedEpisodes {
   let positions: [EpisodePosition]
   /// The oldest first.
   let bookmarks: [MovedBookmark]
+  let hasOwnBookmark: Bool
 
   /// - Parameters:
   ///   - positions: all of the profile's.
   ///   - bookmarks: all of the profile's.
   init(into series: Title, positions: [EpisodePosition], bookmarks: [ViewingRow]) throws {
     let ids = series.episodeIDs
+    hasOwnBookmark = try bookmarks.contains { try $0.videoID == series.id }
     self.positions = positions.filter { $0.seriesID != series.id && ids.contains($0.episodeID) }
     self.bookmarks = try bookmarks.compactMap { row -> MovedBookmark? in
       guard try row.videoID != series.id, let bookmark = try row.bookmark(inOneOf: ids) else { return nil }

@@ -21,7 +21,7 @@ public struct PlaybackShard: Hashable, Sendable {
     self.index = index
   }
 
-  /// Nil for an ID that was issued below feature level 4, or made up by a client.
+  /// Nil for an ID that was issued by an earlier release, or made up by a client.
   public init?(playbackID id: UUID) {
     let bits = Int((id.low >> 20) & 0xF)
     guard id.version == 1, (id.low >> 24) & 0xFF_FFFF == Self.tag, (1...Self.maxBits).contains(bits) else { return nil }

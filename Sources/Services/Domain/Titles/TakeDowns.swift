@@ -33,7 +33,7 @@ public final class TakeDowns {
   /// Each with the version that was known before its licence was read.
   private var allowed = BoundedCache<String, Reading>(capacity: 32_768)
 
-  /// - Parameter isVersioned: whether every member changes the version at a take-down.
+  /// - Parameter isVersioned: whether the version may be trusted, which it is not while this node's clock is wrong.
   public init(session: StrongSession, shelf: Shelf, clock: any Clock, isVersioned: @escaping () -> Bool) {
     self.session = session
     self.shelf = shelf
@@ -45,12 +45,9 @@ public final class TakeDowns {
   /// Call it once a take-down is stored. When it returns, every node's `check` sees that.
   public static func announce(in session: StrongSession, world: World) async throws {
     let version = CQLValue.bigint(Int64(bitPattern: world.entropy.next()))
-    // Until an upgrade has added the table, no node remembers anything.
-    try await ifTableExists {
-      _ = try await session.settle(
-        "UPDATE marquee_strong.take_down_version SET version = ? WHERE id = 0 IF version != ?", [version, version])
-      try await world.spawner.sleep(maxVersionAge * 1.1)
-    }
+    _ = try await session.settle(
+      "UPDATE marquee_strong.take_down_version SET version = ? WHERE id = 0 IF version != ?", [version, version])
+    try await world.spawner.sleep(maxVersionAge * 1.1)
   }
 
   /// - Throws: `LicenceRefusal.takenDown` if the title or its series was taken down.
@@ -83,10 +80,7 @@ public final class TakeDowns {
 
   private func readVersion(sharedAge: Duration) async throws -> Int64? {
     let select = SimpleStatement("SELECT version FROM marquee_strong.take_down_version WHERE id = 0")
-    guard isVersioned(), let rows = try await session.sharing(maxAge: sharedAge).readCommittedIfCreated(select) else {
-      return nil
-    }
-    let version: Int64? = try rows.first?.optional("version")
-    return version ?? 0
+    guard isVersioned() else { return nil }
+    return try await session.sharing(maxAge: sharedAge).readCommitted(select).first?.optional("version") ?? 0
   }
 }
