@@ -74,10 +74,12 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     [
       BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.rank() },
       BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
-      BackgroundJob("read_experiments", every: .seconds(3)) { _ in
+      BackgroundJob("read_experiments", every: .seconds(3), acceptsOneReplica: true) { _ in
         try await self.experiments.read(maxAge: .seconds(1.5))
       },
-      BackgroundJob("read_collections", every: .seconds(2)) { _ in try await self.collections.refresh() },
+      BackgroundJob("read_collections", every: .seconds(2), acceptsOneReplica: true) { _ in
+        try await self.collections.refresh()
+      },
     ]
   }
 
@@ -141,10 +143,12 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     let session = session.acting(for: .user(profile.userID))
     // A catalogue that is still loading may lack a series that the profile has begun.
     let hasAllTitles = shelf.isWhole
-    var isWhole = await visitor.taste.read(profile.id, session, shelf)
-    if isWhole { isWhole = await visitor.taste.readDetours(profile.id, session, shelf, spawner: world.spawner) }
-    let age = RequestContext.hasLackedQuorum || !hasAllTitles ? Self.maxUnsureAge : Self.maxTasteAge
-    visitor.known = isWhole ? (profile.epoch, world.clock.now + age) : nil
+    let isWhole = await OutagePolicy.acceptingOneReplica {
+      guard await visitor.taste.read(profile.id, session, shelf) else { return false }
+      return await visitor.taste.readDetours(profile.id, session, shelf, spawner: world.spawner)
+    }
+    let age = isWhole.hadQuorum && hasAllTitles ? Self.maxTasteAge : Self.maxUnsureAge
+    visitor.known = isWhole.value ? (profile.epoch, world.clock.now + age) : nil
     if visitor.taste != before { visitor.made = nil }
   }
 

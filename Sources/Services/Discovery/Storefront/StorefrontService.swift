@@ -34,7 +34,11 @@ public final class StorefrontService: Service {
   }
 
   public var jobs: [BackgroundJob] {
-    [BackgroundJob("read_storefront", every: .seconds(2)) { _ in try await self.settings.refresh() }]
+    [
+      BackgroundJob("read_storefront", every: .seconds(2), acceptsOneReplica: true) { _ in
+        try await self.settings.refresh()
+      }
+    ]
   }
 
   public var gauges: [ServiceGauge] {

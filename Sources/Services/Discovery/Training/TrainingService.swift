@@ -30,7 +30,6 @@ public final class TrainingService {
 
   /// Nil until one is published.
   public private(set) var current: (version: Int64, recommender: Recommender)?
-  private var published = Published()
   /// By an operator, of this node.
   private var isAsked = false
   private var nextLook = Instant(nanoseconds: 0)
@@ -47,10 +46,10 @@ public final class TrainingService {
     session: AvailableSession, shelf: Shelf, world: World, holder: String, nodeCount: @escaping () -> Int = { 1 }
   ) {
     self.nodeCount = nodeCount
-    self.session = session
+    self.session = session.acceptingOneReplica
     self.shelf = shelf
     self.world = world
-    likings = Likings(session: session, shelf: shelf, world: world)
+    likings = Likings(session: self.session, shelf: shelf, world: world)
     lease = JobLease(
       on: Self.models, key: "name", holder: holder, duration: Self.leaseTime, session: session.strong,
       clock: world.clock)
@@ -66,18 +65,17 @@ public final class TrainingService {
 
   // MARK: Every node
 
-  private func readPublished(maxAge: Duration = .zero) async throws {
+  private func published(in session: AvailableSession, maxAge: Duration = .zero) async throws -> Published {
     let session = session.sharing(maxAge: maxAge)
     let row = try await session.execute("SELECT * FROM \(Self.table) WHERE name = ?", [Self.key]).first
-    guard let row, let version: Int64 = try row.optional("version") else { return }
-    published = Published(
+    guard let row, let version: Int64 = try row.optional("version") else { return Published() }
+    return Published(
       version: version, parts: min(max(0, try row.required("parts")), Self.maxParts),
       restsUntil: try row.required("rests_until"), report: try JSON(parsing: row.required("report") as String))
   }
 
   func follow() async throws {
-    try await readPublished(maxAge: .seconds(1.5))
-    let wanted = published
+    let wanted = try await published(in: session, maxAge: .seconds(1.5))
     guard wanted.version > current?.version ?? 0, world.clock.now >= nextFetch else { return }
     var bytes: [UInt8] = []
     for part in 0..<wanted.parts {
@@ -99,9 +97,9 @@ public final class TrainingService {
 
   func trainIfDue(_ round: JobRound) async throws {
     guard isAsked || round.owns("training") else { return likings.removeAll() }
-    try await readPublished()
-    let isRested = world.clock.wallMilliseconds >= published.restsUntil && world.clock.now >= nextLook
-    guard isAsked || isRested, shelf.isWhole, !RequestContext.hasLackedQuorum else { return }
+    let restsUntil = try await published(in: session.needingQuorum).restsUntil
+    let isRested = world.clock.wallMilliseconds >= restsUntil && world.clock.now >= nextLook
+    guard isAsked || isRested, shelf.isWhole else { return }
     let (began, wasAsked) = (world.clock.now, isAsked)
     if wasAsked { likings.removeAll() }
     try await likings.refresh()
@@ -129,8 +127,8 @@ public final class TrainingService {
       // No faster than a store that serves others takes it.
       if part > 0 { try await round.throttle(for: .milliseconds(20)) }
     }
-    try await readPublished()
-    let (before, now) = (published, world.clock.wallMilliseconds)
+    let before = try await published(in: session)
+    let now = world.clock.wallMilliseconds
     var report = lesson.report
     report.version = lease.fence
     report.trainedAtMilliseconds = now
@@ -174,8 +172,8 @@ extension TrainingService: Service {
         result: .response(TrainingReport.self)
       ) { _ in
         let isTraining = self.isAsked
-        try await self.readPublished()
-        return WebResponse(json: self.published.report.adding(TrainingReport(isTraining: isTraining).apiMembers))
+        let report = try await self.published(in: self.session).report
+        return WebResponse(json: report.adding(TrainingReport(isTraining: isTraining).apiMembers))
       },
       Route(
         .post, "/recommender/training", access: .operations, listener: .admin, operation: "trainRecommender",

@@ -31,8 +31,9 @@ final class CountQueue {
 
   /// - Returns: nil while the month is being counted.
   func report(of month: Month) async throws -> ReportHeader? {
-    if let header = try await freshReport(of: month) { return header }
-    guard !RequestContext.hasLackedQuorum else { throw MonthCounter.noQuorum }
+    let stored = try await OutagePolicy.acceptingOneReplica { try await freshReport(of: month) }
+    if let header = stored.value { return header }
+    guard stored.hadQuorum else { throw MonthCounter.noQuorum }
     guard (oldestWholeMonth...currentMonth).contains(month) else {
       throw Problem(
         404, "no-report", "No viewing is recorded for \(month)",
@@ -61,7 +62,8 @@ final class CountQueue {
     do {
       if try await freshReport(of: month) == nil { try await counter.count(month) }
     } catch {
-      lastFailure = (Problem(error), clock.now)
+      let lacksQuorum = (error as? QueryFailure)?.lacksReplicas == true
+      lastFailure = (lacksQuorum ? MonthCounter.noQuorum : Problem(error), clock.now)
       throw error
     }
   }

@@ -32,7 +32,6 @@ struct MonthCounter {
       var tally = Tally(from: start, capacity: maxRowsInMemory)
       try await addPlayback(on: month.days.clamped(to: 0..<today + 1), credits, to: &tally)
       try await addViewers(on: month.days, credits, to: &tally)
-      guard !RequestContext.hasLackedQuorum else { throw Self.noQuorum }
       for (key, figures) in try await world.workers.run({ [sums = tally.sums] in sums.sorted { $0.key < $1.key } }) {
         try await writer.add(credits.row(key, figures), to: key.grouping)
       }

@@ -1,7 +1,5 @@
 // Cuts a count's rows into pages as they come, and publishes the count once all are stored.
 
-import Sessions
-
 /// Loop-bound.
 struct ReportWriter {
   private static let pageRows = 500
@@ -27,7 +25,6 @@ struct ReportWriter {
 
   mutating func publish(_ month: Month, atMilliseconds now: Int64) async throws {
     for grouping in ViewingGrouping.allCases { try await writePage(of: grouping) }
-    guard !RequestContext.hasLackedQuorum else { throw MonthCounter.noQuorum }
     header.publishedAtMilliseconds = now
     try await store.write(header, of: month)
   }

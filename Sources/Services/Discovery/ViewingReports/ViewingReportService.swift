@@ -35,7 +35,7 @@ public final class ViewingReportService: Service {
 
   public var jobs: [BackgroundJob] {
     [
-      BackgroundJob("save_playbacks", every: .seconds(5)) { await self.log.saveDue(in: $0) },
+      BackgroundJob("save_playbacks", every: .seconds(5), acceptsOneReplica: true) { await self.log.saveDue(in: $0) },
       BackgroundJob("count_viewing", every: .seconds(1)) { _ in try await self.queue.countNext() },
       BackgroundJob("close_viewing_months", every: .seconds(3600), round: queue.closeMonth(in:)),
     ]
