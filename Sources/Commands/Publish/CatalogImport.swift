@@ -24,7 +24,7 @@ final class CatalogImport {
   private static let maxSamples = 3
 
   private let path: String
-  private let route: String
+  private let replaces: Bool
   private let file: RecordFile
   private let reader: CatalogReader
   /// Nil in a dry run.
@@ -38,7 +38,7 @@ final class CatalogImport {
 
   init(_ arguments: Arguments) throws {
     path = arguments.words[0]
-    route = "/api/v1/catalog/import" + (arguments.has("--replace") ? "?replace=true" : "")
+    replaces = arguments.has("--replace")
     file = RecordFile(path, encoding: arguments.text("--encoding"), sheet: arguments.text("--sheet"))
     let dateOrder = try arguments.dateOrder()
     do {
@@ -85,10 +85,12 @@ final class CatalogImport {
   /// A batch is sent again if its node dies, which is safe because a line sets the same values again.
   private func sendBatch() throws {
     guard let client, !batch.isEmpty else { return }
-    let report = try RealLoop.run { [batch, route] world in
-      let request = FetchRequest(
-        .post, client.url(route), headers: client.headers(world, type: "application/x-ndjson"),
-        body: .bytes(batch), timeout: .seconds(120))
+    var call = CatalogService.importTitles.call(query: ["replace": replaces ? "true" : nil])
+    call.headers = [FetchHeader("Content-Type", "application/x-ndjson")]
+    call.body = .bytes(batch)
+    call.timeout = .seconds(120)
+    let report = try RealLoop.run { [call] world in
+      let request = call.request(from: client, world: world)
       return ImportReport(response: try await client.sendRetrying(request, "the titles", world: world))
     }
     importedCount += report.importedCount

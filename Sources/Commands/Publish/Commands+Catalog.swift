@@ -12,10 +12,10 @@ import World
 extension Command {
   public static var catalogCommands: [Command] {
     [
-      .remote(["title", "show"], "Prints a title's catalogue entry as JSON.", positions: ["VIDEO_ID"]) { arguments in
-        let entry = try title(.get, arguments)
+      CatalogService.catalogTitle.command("the title", summary: "Prints a title's catalogue entry as JSON.") {
+        let entry = try $0.send().json
         // Standard output stays in the format that an import reads.
-        noteRights(arguments)
+        noteRights($0.arguments)
         return CommandResult(entry, entry.text)
       },
       .remote(
@@ -72,39 +72,39 @@ extension Command {
         options: [OptionRule(name: "--format", value: "FORMAT", help: "Either ndjson (default) or csv.")],
         notes: "In CSV, text that a spreadsheet would run as a formula starts with an apostrophe. Import removes it.",
         exportTitles),
-      .remote(["title", "versions"], "Lists a title's versions with their time and editor.", positions: ["VIDEO_ID"]) {
-        arguments in
-        let history = try title(.get, arguments, at: "/versions")
-        let rows = APIList<TitleVersion>(response: history).items.map {
-          [$0.version, TextTable.time($0.atMilliseconds), $0.editor]
-        }
+      CatalogService.titleVersions.command("the title", summary: "Lists a title's versions with their time and editor.")
+      {
+        let history = try $0.send()
+        let rows = history.value.items.map { [$0.version, TextTable.time($0.atMilliseconds), $0.editor] }
         return CommandResult(
-          history, TextTable.text(["version", "since", "editor"], rows, orElse: "this title has no edit history"))
+          history.json, TextTable.text(["version", "since", "editor"], rows, orElse: "this title has no edit history"))
       },
       .remote(
         ["title", "restore"], "Restores an earlier version of a title, except its published state.",
-        positions: ["VIDEO_ID", "VERSION"]
-      ) { arguments in
-        let old = try title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))").members ?? []
-        _ = try title(
-          .put, arguments,
-          .object(old.filter { !["state", "live_from_ms", "is_announced", "episode_of"].contains($0.key) }))
-        return changed(arguments, outcome: "restored")
-      },
-      .remote(
-        ["title", "delete"], "Deletes a film, an episode, or a series with its episodes.", positions: ["VIDEO_ID"],
+        positions: ["VIDEO_ID", "VERSION"], restoreTitle),
+      TitleDeletions.deleteTitle.command(
+        "the title", summary: "Deletes a film, an episode, or a series with its episodes.",
         notes: "It is hidden at once. After 7 days its entry and its media are removed. Reports keep its minutes."
-      ) { arguments in
-        let answer = try title(.put, arguments, at: "/deletion")
-        let deadline = TextTable.time(TitleDeletion(response: answer).undoUntilMilliseconds ?? 0)
-        return CommandResult(
-          answer, "\(arguments.words[0]): deleted; marquee title undelete undoes that until \(deadline)")
+      ) {
+        let answer = try $0.send()
+        let deadline = TextTable.time(answer.value.undoUntilMilliseconds ?? 0)
+        return CommandResult(answer.json, "\($0[0]): deleted; marquee title undelete undoes that until \(deadline)")
       },
-      .remote(["title", "undelete"], "Undoes a deletion of the last 7 days.", positions: ["VIDEO_ID"]) { arguments in
-        _ = try title(.delete, arguments, at: "/deletion")
-        return changed(arguments, outcome: "undeleted")
+      TitleDeletions.undeleteTitle.command("the title", summary: "Undoes a deletion of the last 7 days.") {
+        try $0.send()
+        return changed($0.arguments, outcome: "undeleted")
       },
     ]
+  }
+
+  private static func restoreTitle(_ arguments: Arguments) throws -> CommandResult {
+    let read = CatalogService.catalogTitle.call(arguments.words[0], query: ["version": arguments.words[1]])
+    let old = try read.send("the title", arguments).json.members ?? []
+    let kept = old.filter { !["state", "live_from_ms", "is_announced", "episode_of"].contains($0.key) }
+    var write = CatalogService.putTitle.call(arguments.words[0])
+    write.body = .bytes(JSON.object(kept).utf8)
+    try write.send("the title", arguments)
+    return changed(arguments, outcome: "restored")
   }
 
   private static func changed(_ arguments: Arguments, outcome: String) -> CommandResult {
@@ -116,12 +116,13 @@ extension Command {
 
   /// Rights are no part of a title's entry, whose state may still be live. If this fails, the command does not.
   private static func noteRights(_ arguments: Arguments) {
-    guard let checklist = try? title(.get, arguments, at: "/checklist?plan=basic") else { return }
     let id = arguments.words[0]
-    let subject = checklist["video_id"]?.string == id ? id : "\(id) or its series"
-    if checklist["is_taken_down"] == true {
+    let call = CatalogService.titleChecklist.call(id, query: ["plan": "basic"])
+    guard let checklist = try? call.send("the title", arguments).value else { return }
+    let subject = checklist.videoID == id ? id : "\(id) or its series"
+    if checklist.isTakenDown {
       Console.error("note: \(subject) is taken down, and plays nowhere until marquee licence restore\n")
-    } else if checklist["is_closed"] == true {
+    } else if checklist.isClosed {
       Console.error("note: \(subject) is closed, and plays nowhere until marquee licence add or licence open\n")
     }
   }
@@ -149,13 +150,13 @@ extension Command {
   static func readCatalog(_ arguments: Arguments, take: @escaping ([JSON]) -> Void) throws {
     let client = try APIClient(arguments)
     try RealLoop.run { world in
-      var query: String? = ""
-      while let next = query {
-        let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
+      var cursor: String?
+      repeat {
+        let request = CatalogService.exportTitles.call(query: ["cursor": cursor]).request(from: client, world: world)
         let page = ExportPage(response: try await client.sendRetrying(request, "the titles", world: world))
         take(page.titles.map(\.apiJSON))
-        query = page.nextCursor.map { "?cursor=\($0)" }
-      }
+        cursor = page.nextCursor
+      } while cursor != nil
     }
   }
 
@@ -224,9 +225,10 @@ extension Command {
       guard let number = Int64(text) else { throw CommandFailure("\(option) must be a whole number, not \(text)") }
       changes.append(JSON.Member(name, .integer(number)))
     }
+    let id = arguments.words[0]
     var isNew = false
     do {
-      if arguments.text("--title") != nil { _ = try title(.get, arguments) }
+      if arguments.has("--title") { try CatalogService.catalogTitle.call(id).send("the title", arguments) }
     } catch let failure as CommandFailure where failure.problem == "no-title" {
       isNew = true
     }
@@ -235,7 +237,9 @@ extension Command {
     {
       Console.error("warning: \(warning)\n")
     }
-    _ = try title(.patch, arguments, .object(changes))
+    var patch = CatalogService.patchTitle.call(id)
+    patch.body = .bytes(JSON.object(changes).utf8)
+    try patch.send("the title", arguments)
     return changed(arguments, outcome: isNew ? "added" : "changed")
   }
 }

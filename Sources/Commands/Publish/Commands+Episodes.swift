@@ -14,9 +14,9 @@ extension Command {
 
   static var episodeCommands: [Command] {
     [
-      .remote(
-        ["title", "episodes"], "Lists a series' episodes with their states and dates.", positions: ["SERIES"],
-        listEpisodes),
+      EpisodeRoutes.listEpisodes.command(
+        "the title", summary: "Lists a series' episodes with their states and dates.", positions: ["SERIES"]
+      ) { try listEpisodes($0.arguments) },
       .remote(
         ["title", "release"], "Releases a season at once or weekly.", positions: ["SERIES"],
         options: [
@@ -37,8 +37,8 @@ extension Command {
   }
 
   private static func listEpisodes(_ arguments: Arguments) throws -> CommandResult {
-    let answer = try title(.get, arguments, at: "/episodes")
-    let rows = APIList<EpisodeRelease>(response: answer).items.map { release in
+    let answer = try EpisodeRoutes.listEpisodes.call(arguments.words[0]).send("the title", arguments)
+    let rows = answer.value.items.map { release in
       var status = release.status == .scheduled && release.isAnnounced ? "announced" : release.status.rawValue
       if release.isTakenDown { status = "taken down" }
       return [
@@ -47,7 +47,7 @@ extension Command {
       ]
     }
     let columns = ["episode", "id", "state", "from", "video", "title"]
-    return CommandResult(answer, TextTable.text(columns, rows, orElse: "this series has no episodes"))
+    return CommandResult(answer.json, TextTable.text(columns, rows, orElse: "this series has no episodes"))
   }
 
   private static func releaseSeason(_ arguments: Arguments) throws -> CommandResult {
@@ -57,22 +57,20 @@ extension Command {
     if start == nil, let option = ["--weekly", announceOption.name].first(where: arguments.has) {
       throw UsageFailure(message: "\(option) needs the first release date in --from")
     }
-    let all = APIList<EpisodeRelease>(response: try title(.get, arguments, at: "/episodes")).items
-    let releases = all.filter { $0.episode.season == season && $0.episode.number >= first }
+    let id = arguments.words[0]
+    let all = try EpisodeRoutes.listEpisodes.call(id).send("the title", arguments).value.items
+    var releases = all.filter { $0.episode.season == season && $0.episode.number >= first }
     guard !releases.isEmpty else {
-      throw CommandFailure(
-        "season \(season) has no episode to release; see marquee title episodes \(arguments.words[0])")
+      throw CommandFailure("season \(season) has no episode to release; see marquee title episodes \(id)")
     }
     let step = arguments.has("--weekly") ? 7 * CivilTime.millisecondsPerDay : 0
-    let episodes = releases.enumerated().map { index, release in
-      JSON.present([
-        "episode_id": .string(release.episode.id), "state": "live",
-        "live_from_ms": start.map { JSON.integer($0 &+ Int64(index) * step) },
-        "is_announced": .bool(arguments.has(announceOption.name)),
-      ])
+    for index in releases.indices {
+      releases[index].state = .live
+      releases[index].liveFromMilliseconds = start.map { $0 &+ Int64(index) * step }
+      releases[index].isAnnounced = arguments.has(announceOption.name)
     }
-    _ = try title(.put, arguments, .object(["episodes": .array(episodes), "skip_withdrawn": true]), at: "/episodes")
-    if Title(response: try title(.get, arguments)).state != .live {
+    try EpisodeRoutes.putEpisodes.call(id, input: .releasing(releases)).send("the title", arguments)
+    if try CatalogService.catalogTitle.call(id).send("the title", arguments).value.state != .live {
       Console.error("warning: the series itself is not published; use marquee title publish\n")
     }
     return try listEpisodes(arguments)

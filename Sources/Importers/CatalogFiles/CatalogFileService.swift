@@ -34,7 +34,7 @@ public final class CatalogFileService: Service {
         summary: "Converts a CSV, xlsx or JSON catalogue to the import format, without importing it.", body: .binary,
         query: FileConversion.fields,
         answers: [
-          (200, "The titles, and the report of marquee import --dry-run --json."), (400, "The query is malformed."),
+          (200, "The titles, and the report of marquee import --dry-run --json."),
           (413, "The file is larger than 32 MiB."), (422, "The file cannot be read."),
           (503, "Another file is being read."),
         ],

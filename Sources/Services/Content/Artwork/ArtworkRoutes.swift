@@ -17,8 +17,18 @@ extension ArtworkService: Service {
   ]
   private static let answers = [
     (200, "The image: WebP if Accept lists it, otherwise JPEG. A generated poster is SVG."), (304, "Not modified."),
-    (400, "The query is malformed."), (404, "No such title or artwork."), (412, "If-Match does not match the image."),
+    (404, "No such title or artwork."), (412, "If-Match does not match the image."),
   ]
+
+  public static let putArtwork = Operation<NoContent, NoContent>(
+    .put, editorsPath, access: .content, name: "putArtwork",
+    summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).",
+    answers: [
+      (204, "The image is stored in all sizes."), (404, "No such title or kind."),
+      (412, "If-None-Match is *, and an image has already been uploaded."), (413, "The file is larger than 20 MiB."),
+      (415, "Not an image."), (422, "The image is damaged or has too many pixels."),
+      (503, "Too many uploads at once, or too few nodes are up."),
+    ], maxBodyBytes: UInt64(StillImage.maxUploadBytes), body: .binary)
 
   public var routes: [Route] { viewerRoutes + editorRoutes }
 
@@ -51,22 +61,11 @@ extension ArtworkService: Service {
         }
         return response
       },
-      Route(
-        .put, Self.editorsPath, access: .content, maxBodyBytes: UInt64(StillImage.maxUploadBytes),
-        operation: "putArtwork", summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).",
-        body: .binary,
-        answers: [
-          (204, "The image is stored in all sizes."), (404, "No such title or kind."),
-          (412, "If-None-Match is *, and an image has already been uploaded."),
-          (413, "The file is larger than 20 MiB."), (415, "Not an image."),
-          (422, "The image is damaged or has too many pixels."),
-          (503, "Too many uploads at once, or too few nodes are up."),
-        ]
-      ) { request in try await self.upload(request) },
+      Self.putArtwork.perform { request, _ in try await self.upload(request) },
       Route(
         .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
         summary: "Removes an uploaded image. A video frame or a generated poster replaces it, if there is one.",
-        answers: [(204, "The image was removed."), (404, "No such kind of artwork."), (503, "Too few nodes are up.")]
+        answers: [(204, "The image was removed."), (404, "No such kind of artwork.")]
       ) { request in
         let removal = ArtworkEdit(videoID: request.videoID, kind: try request.kind)
         try await self.journal.perform { removal }
@@ -75,7 +74,7 @@ extension ArtworkService: Service {
     ]
   }
 
-  private func upload(_ request: WebRequest) async throws -> WebResponse {
+  private func upload(_ request: WebRequest) async throws {
     let (id, kind) = (request.videoID, try request.kind)
     try await converter.admit(or: Problem.busy("Other images are being resized.")) {
       let image = try await request.body.collect(maxBytes: StillImage.maxUploadBytes)
@@ -88,7 +87,6 @@ extension ArtworkService: Service {
         return edit
       }
     }
-    return WebResponse(204)
   }
 
   private func checkPrecondition(of request: WebRequest, in store: ArtworkStore) async throws {

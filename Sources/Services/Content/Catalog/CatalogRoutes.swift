@@ -44,7 +44,6 @@ extension CatalogService: Service {
   public var isReady: Bool { shelf.isWhole }
 
   private static let notModified = (304, "Not modified: If-None-Match matches.")
-  private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 
   public var routes: [Route] {
     let episodes = EpisodeRoutes(store: store, edits: edits, clock: world.clock)
@@ -96,9 +95,9 @@ extension CatalogService: Service {
             "fields", .array(of: .oneOf(TitlePage.fieldNames)), isRequired: false, "The fields to return."),
         ],
         answers: [
-          (200, "The title."), Self.notModified, (400, "The query is malformed."),
+          (200, "The title."), Self.notModified,
           (403, "The profile is locked, or the title is not available in this country, on this plan or at this time."),
-          (404, "No such title, or this profile may not see it."), Self.noStore,
+          (404, "No such title, or this profile may not see it."),
         ],
         result: .response(TitlePage.self)
       ) { request in WebResponse(tagged: try await self.page(request).utf8, for: request) },
@@ -124,15 +123,7 @@ extension CatalogService: Service {
 
   private var editorRoutes: [Route] {
     [
-      Route(
-        .get, "/api/v1/catalog/{video_id}", access: .content, operation: "catalogTitle",
-        summary: "Returns a title or an episode with all its editable fields, even if it is not live.",
-        query: [RouteField("version", .string, isRequired: false, "The version to return. Default: the current one.")],
-        answers: [
-          (200, "The title; its ETag is its version."), Self.notModified, (404, "No such title."), Self.noStore,
-        ],
-        result: .response(Title.self)
-      ) { request in
+      Self.catalogTitle.rawRoute { request in
         let id = request.parameters["video_id"] ?? ""
         let version = try request.query.optional("version")?.text()
         let json =
@@ -142,34 +133,13 @@ extension CatalogService: Service {
         guard let json else { throw version == nil ? Shelf.noTitle : .notFound("The title has no such version.") }
         return WebResponse(tagged: json.utf8, for: request)
       },
-      Route(
-        .get, "/api/v1/catalog/{video_id}/versions", access: .content, operation: "titleVersions",
-        summary: "Lists a title's versions from the last 400 days.",
-        answers: [(200, "The versions, newest first."), Self.noStore],
-        result: .response(APIList<TitleVersion>.self)
-      ) { request in
-        WebResponse(APIList(try await self.store.versions.list(of: request.parameters["video_id"] ?? "")))
+      Self.titleVersions.route { request, _ in
+        APIList(try await self.store.versions.list(of: request.parameters["video_id"] ?? ""))
       },
-      Route(
-        .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: UInt64(TitleLimits.maxTextBytes),
-        operation: "putTitle", summary: "Creates or replaces a title. The change appears in search within two seconds.",
-        body: .request(Title.self), answers: Self.editAnswers
-      ) { try await self.edit($0, replaces: true) },
-      Route(
-        .patch, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: UInt64(TitleLimits.maxTextBytes),
-        operation: "patchTitle",
-        summary: "Changes the named fields, as a JSON merge patch: null clears one. With title, it can create a title.",
-        body: .request(TitlePatch.self), answers: Self.editAnswers + [(404, "No such title.")]
-      ) { try await self.edit($0, replaces: false) },
+      Self.putTitle.rawRoute { try await self.edit($0, replaces: true) },
+      Self.patchTitle.rawRoute { try await self.edit($0, replaces: false) },
     ]
   }
-
-  private static let editAnswers = [
-    (204, "The title was saved."), (400, "The title is malformed."),
-    (409, "The title was deleted, the catalogue is full, or an upgrade is unfinished."),
-    (412, "If-Match does not match the current version."), (413, "The title would be larger than 1 MiB."),
-    (503, "Too few nodes are up for a quorum, or other edits keep the catalogue busy."),
-  ]
 
   private func edit(_ request: WebRequest, replaces: Bool) async throws -> WebResponse {
     let change = try TitleRequest(request, replaces: replaces)
@@ -179,32 +149,17 @@ extension CatalogService: Service {
 
   private var bulkRoutes: [Route] {
     [
-      Route(
-        .get, "/api/v1/catalog", access: .content, priority: .browsing, operation: "exportTitles",
-        summary: "Exports all titles, live or not, in the import format.", query: [Cursors.field],
-        answers: [(200, "A page of titles, in no particular order."), Self.noStore],
-        result: .response(ExportPage.self)
-      ) { request in
+      Self.exportTitles.route { request, _ in
         try await self.index.knowEpisodes()
         let cursors = Cursors(of: "catalog")
         let last = try cursors.place(request.query)
         let page = try await self.edits.journal.read { try await TitleExport(store: self.store).page(after: last) }
-        return WebResponse(
-          ExportPage(titles: page.titles.map { APIVerbatim($0) }, nextCursor: cursors.cursor(at: page.next)))
+        return ExportPage(titles: page.titles.map { APIVerbatim($0) }, nextCursor: cursors.cursor(at: page.next))
       },
-      Route(
-        .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
-        summary: "Adds titles, or changes the fields that each line of NDJSON names: null clears one. Safe to retry.",
-        body: .binary,
-        query: [
-          RouteField("replace", .boolean, isRequired: false, "Clears the fields that a line lacks, as PUT does.")
-        ],
-        answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
-        result: .response(ImportReport.self)
-      ) { request in
+      Self.importTitles.route { request, _ in
         let replaces = try request.query.optional("replace")?.boolean() ?? false
         let titles = TitleImport(edits: self.edits, editor: request.bearer?.subject ?? "", replaces: replaces)
-        return WebResponse(try await titles.run(request.body))
+        return try await titles.run(request.body)
       },
       Route(
         .get, "/api/v1/catalog/changes", access: .content, priority: .browsing, operation: "titleChanges",
@@ -212,7 +167,7 @@ extension CatalogService: Service {
         query: [
           RouteField("after", .string, format: "uuid", isRequired: false, "The next field of the previous response.")
         ],
-        answers: [(200, "The changes."), (400, "after is not a valid cursor."), Self.noStore],
+        answers: [(200, "The changes."), (400, "after is not a valid cursor.")],
         result: .response(ChangePage.self)
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
     ]
@@ -241,4 +196,43 @@ extension CatalogService: Service {
   /// What another node's clock writes may come so late.
   private static let settledMilliseconds: Int64 = 2_000
   private static let keptMilliseconds: Int64 = 7 * 86_400_000
+}
+
+extension CatalogService {
+  private static let titlePath = "/api/v1/catalog/{video_id}"
+  private static let editAnswers = [
+    (204, "The title was saved."), (409, "The title was deleted, or the catalogue is full."),
+    (412, "If-Match does not match the current version."), (413, "The title would be larger than 1 MiB."),
+    (503, "Too few nodes are up for a quorum, or other edits keep the catalogue busy."),
+  ]
+
+  public static let catalogTitle = Operation<NoContent, Title>(
+    .get, titlePath, access: .content, name: "catalogTitle",
+    summary: "Returns a title or an episode with all its editable fields, even if it is not live.",
+    command: ["title", "show"],
+    query: [
+      RouteField(
+        "version", .string, isRequired: false, "The version to return. Default: the current one.", option: .omitted)
+    ], answers: [(200, "The title; its ETag is its version."), notModified, (404, "No such title.")])
+  public static let titleVersions = Operation<NoContent, APIList<TitleVersion>>(
+    .get, titlePath + "/versions", access: .content, name: "titleVersions",
+    summary: "Lists a title's versions from the last 400 days.", command: ["title", "versions"],
+    answers: [(200, "The versions, newest first.")])
+  public static let putTitle = Operation<Title, NoContent>(
+    .put, titlePath, access: .content, name: "putTitle",
+    summary: "Creates or replaces a title. The change appears in search within two seconds.", answers: editAnswers,
+    maxBodyBytes: UInt64(TitleLimits.maxTextBytes))
+  public static let patchTitle = Operation<TitlePatch, NoContent>(
+    .patch, titlePath, access: .content, name: "patchTitle",
+    summary: "Changes the named fields, as a JSON merge patch: null clears one. With title, it can create a title.",
+    answers: editAnswers + [(404, "No such title.")], maxBodyBytes: UInt64(TitleLimits.maxTextBytes))
+  public static let exportTitles = Operation<NoContent, ExportPage>(
+    .get, "/api/v1/catalog", access: .content, name: "exportTitles",
+    summary: "Exports all titles, live or not, in the import format.", query: [Cursors.field],
+    answers: [(200, "A page of titles, in no particular order.")], priority: .browsing)
+  public static let importTitles = Operation<NoContent, ImportReport>(
+    .post, "/api/v1/catalog/import", access: .content, name: "importTitles",
+    summary: "Adds titles, or changes the fields that each line of NDJSON names: null clears one. Safe to retry.",
+    query: [RouteField("replace", .boolean, isRequired: false, "Clears the fields that a line lacks, as PUT does.")],
+    answers: [(200, "The number of imported titles, and the rejected lines.")], maxBodyBytes: 64 << 20, body: .binary)
 }

@@ -6,7 +6,7 @@ import Viewers
 import Web
 import World
 
-struct Checklist: APIObject {
+public struct Checklist: APIObject {
   struct Check: APIObject {
     static let blank = Self()
     var name = ""
@@ -22,14 +22,14 @@ struct Checklist: APIObject {
     }
   }
 
-  static let blank = Self()
-  var videoID = ""
+  public static var blank: Self { Self() }
+  public var videoID = ""
   var isShown = false
-  var isTakenDown = false
-  var isClosed = false
+  public var isTakenDown = false
+  public var isClosed = false
   var checks: [Check] = []
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID, "For an episode, its series'.")
     field("is_shown", &isShown, "Whether an adult profile can find and play the title.")
     field("is_taken_down", &isTakenDown, "Itself, or with its series.")
@@ -99,23 +99,19 @@ extension Checklist.Check {
 }
 
 extension CatalogService {
+  public static let titleChecklist = Operation<NoContent, Checklist>(
+    .get, "/api/v1/catalog/{video_id}/checklist", access: .content, name: "titleChecklist",
+    summary: "Explains why a title is or is not shown in a country and on a plan. An episode's series counts too.",
+    query: [
+      RouteField("country", .string, isRequired: false, "ISO 3166. Default: a viewer whose country is unknown."),
+      RouteField("plan", .oneOf(Plan.names)),
+    ], answers: [(200, "The checks."), (404, "No such title.")])
+
   var checklistRoute: Route {
-    Route(
-      .get, "/api/v1/catalog/{video_id}/checklist", access: .content, operation: "titleChecklist",
-      summary: "Explains why a title is or is not shown in a country and on a plan. An episode's series counts too.",
-      query: [
-        RouteField("country", .string, isRequired: false, "ISO 3166. Default: a viewer whose country is unknown."),
-        RouteField("plan", .oneOf(Plan.names)),
-      ],
-      answers: [
-        (200, "The checks."), (400, "The query is malformed."), (404, "No such title."),
-        (503, "Too few nodes are up."),
-      ], result: .response(Checklist.self)
-    ) { request in
-      let checklist = try await self.checklist(
+    Self.titleChecklist.route { request, _ in
+      try await self.checklist(
         of: request.parameters["video_id"] ?? "", country: request.query.optional("country")?.country(),
         plan: Plan(stored: request.query["plan"].oneOf(Plan.names)))
-      return WebResponse(checklist)
     }
   }
 

@@ -55,14 +55,21 @@ public struct EpisodeRelease: APIListItem {
   }
 }
 
-struct EpisodeChanges: APIObject {
-  static var blank: Self { Self() }
+public struct EpisodeChanges: APIObject {
+  public static var blank: Self { Self() }
 
   /// Each is read as an `EpisodeRelease`, once its series has supplied the fields that it lacks.
   var episodes: [JSON] = []
   var skipsWithdrawn = false
 
-  mutating func list(_ field: inout APIFields) {
+  /// Changes only states and dates, and not those of withdrawn or deleted episodes.
+  public static func releasing(_ releases: [EpisodeRelease]) -> Self {
+    let names = ["episode_id", "state", "live_from_ms", "is_announced"]
+    let episodes = releases.map { JSON.object($0.apiMembers.filter { names.contains($0.key) }) }
+    return Self(episodes: episodes, skipsWithdrawn: true)
+  }
+
+  public mutating func list(_ field: inout APIFields) {
     field(
       "episodes", &episodes, "A listed episode needs only its episode_id, and keeps the fields that are left out.",
       kind: .array(of: Self.episodeKind)

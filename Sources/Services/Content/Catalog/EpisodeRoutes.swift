@@ -6,39 +6,34 @@ import Web
 import World
 
 /// Loop-bound.
-struct EpisodeRoutes {
+public struct EpisodeRoutes {
   private static let path = "/api/v1/catalog/{video_id}/episodes"
+
+  public static let listEpisodes = Operation<NoContent, APIList<EpisodeRelease>>(
+    .get, path, access: .content, name: "listEpisodes",
+    summary: "Lists a series' episodes, each with its own state and date.", command: ["title", "episodes"],
+    answers: [(200, "The episodes, in order."), (404, "No such series.")])
+  public static let putEpisodes = Operation<EpisodeChanges, NoContent>(
+    .put, path, access: .content, name: "putEpisodes",
+    summary: "Adds or changes episodes with their states and dates. The others stay as they are. Safe to retry.",
+    answers: [
+      (204, "The episodes were saved."), (404, "No such series."),
+      (409, "The series or an episode was deleted, or the catalogue is full."),
+      (412, "If-Match does not match the series' current version."), (413, "The series would be larger than 1 MiB."),
+    ], maxBodyBytes: 1 << 20)
 
   let store: CatalogStore
   let edits: CatalogEdits
   let clock: any Clock
 
   var routes: [Route] {
-    let refusals = [(404, "No such series."), (503, "Too few nodes are up.")]
-    return [
-      Route(
-        .get, Self.path, access: .content, operation: "listEpisodes",
-        summary: "Lists a series' episodes, each with its own state and date.",
-        answers: [(200, "The episodes, in order.")] + refusals, result: .response(APIList<EpisodeRelease>.self)
-      ) { request in
+    [
+      Self.listEpisodes.route { request, _ in
         let id = try request.parameter("video_id").identifier()
-        return WebResponse(
-          APIList(try await edits.journal.read { try await releases(of: Self.series(store.title(id))) }))
+        return APIList(try await edits.journal.read { try await releases(of: Self.series(store.title(id))) })
       },
-      Route(
-        .put, Self.path, access: .content, maxBodyBytes: 1 << 20, operation: "putEpisodes",
-        summary: "Adds or changes episodes with their states and dates. The others stay as they are. Safe to retry.",
-        body: .request(EpisodeChanges.self),
-        answers: [
-          (204, "The episodes were saved."), (400, "The request is malformed."),
-          (409, "The series or an episode was deleted, the catalogue is full, or an upgrade is unfinished."),
-          (412, "If-Match does not match the series' current version."),
-          (413, "The series would be larger than 1 MiB."),
-        ] + refusals
-      ) { request in
-        let changes = try EpisodeChanges(request: request.json)
+      Self.putEpisodes.perform { request, changes in
         try await edits.perform(for: request) { try await Self.put(changes, request, in: $0) }
-        return WebResponse(204)
       },
     ]
   }

@@ -26,6 +26,19 @@ public final class TitleDeletions: Service {
   ]
 
   private static let path = "/api/v1/catalog/{video_id}/deletion"
+  private static let refusals = [
+    (404, "No such title."), (412, "If-Match does not match the title's current version."),
+  ]
+
+  public static let deleteTitle = Operation<NoContent, TitleDeletion>(
+    .put, path, access: .content, name: "deleteTitle",
+    summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
+    command: ["title", "delete"], answers: [(200, "The title is deleted.")] + refusals)
+  public static let undeleteTitle = Operation<NoContent, NoContent>(
+    .delete, path, access: .content, name: "undeleteTitle",
+    summary: "Undoes a deletion. The title has the state that it had before.", command: ["title", "undelete"],
+    answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")] + refusals)
+
   private static let undoMilliseconds = 7 * CivilTime.millisecondsPerDay
   /// So that no undo is under way when the purge begins.
   private static let marginMilliseconds: Int64 = 3_600_000
@@ -50,27 +63,14 @@ public final class TitleDeletions: Service {
   }
 
   public var routes: [Route] {
-    let refusals = [(404, "No such title."), (503, "Too few nodes are up.")]
-    let changeRefusals = refusals + [(412, "If-Match does not match the title's current version.")]
-    return [
+    [
       Route(
         .get, Self.path, access: .content, operation: "titleDeletion", summary: "Says whether a title is deleted.",
-        answers: [(200, "The deletion, if any.")] + refusals, result: .response(TitleDeletion.self)
+        answers: [(200, "The deletion, if any."), (404, "No such title.")], result: .response(TitleDeletion.self)
       ) { WebResponse(Self.deletion(of: try await self.entry($0, in: self.lookup.entry).stored)) },
-      Route(
-        .put, Self.path, access: .content, operation: "deleteTitle",
-        summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
-        answers: [(200, "The title is deleted."), (409, "An upgrade is unfinished.")] + changeRefusals,
-        result: .response(TitleDeletion.self)
-      ) { WebResponse(try await self.delete($0)) },
-      Route(
-        .delete, Self.path, access: .content, operation: "undeleteTitle",
-        summary: "Undoes a deletion. The title has the state that it had before.",
-        answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")]
-          + changeRefusals
-      ) { request in
+      Self.deleteTitle.route { request, _ in try await self.delete(request) },
+      Self.undeleteTitle.perform { request, _ in
         try await self.edits.perform(for: request) { try await self.undo(request, in: $0) }
-        return WebResponse(204)
       },
     ]
   }

@@ -141,10 +141,8 @@ extension CatalogService {
       .get, "/api/v1/catalog-entries", access: .content, priority: .browsing, operation: "listTitles",
       summary: "Finds titles in any state, \(TitleListQuery.pageTitles) per page. It may be two seconds behind.",
       query: TitleListQuery.fields,
-      answers: [
-        (200, "The titles, best match first."), (400, "The query is malformed."),
-        (503, "The catalogue is still loading, or the node is busy."),
-      ], result: .response(TitleListPage.self)
+      answers: [(200, "The titles, best match first."), (503, "The catalogue is still loading, or the node is busy.")],
+      result: .response(TitleListPage.self)
     ) { [self] request in
       guard shelf.isWhole else { throw Shelf.notReady }
       let query = try TitleListQuery(request.query, nowMilliseconds: world.clock.wallMilliseconds)

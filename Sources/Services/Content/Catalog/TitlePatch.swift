@@ -5,10 +5,10 @@ import Titles
 import Web
 
 /// The schema of a patch.
-struct TitlePatch: APIObject {
-  static var blank: Self { Self() }
+public struct TitlePatch: APIObject {
+  public static var blank: Self { Self() }
 
-  func list(_ field: inout APIFields) {
+  public func list(_ field: inout APIFields) {
     for known in Title.fields {
       var value: JSON?
       field(known.name, &value, known.note, kind: .nullable(known.kind), format: known.format)
