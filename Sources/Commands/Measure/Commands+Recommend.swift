@@ -27,12 +27,11 @@ extension Command {
           + " columns are the training's CPU seconds, the median latency in microseconds and the model's size in"
           + " megabytes.",
         evaluateRecommender),
-      .remote(["recommend", "status"], "Shows the current recommendation model and its accuracy.") { arguments in
-        let report = try operate(.get, "/recommender", arguments, "the recommender")
-        return CommandResult(report, describe(recommender: report))
-      },
-      .remote(
-        ["recommend", "train"], "Trains the recommendation model now and waits for the result.",
+      TrainingService.status.command(
+        "the recommender", summary: "Shows the current recommendation model and its accuracy."
+      ) { describe(recommender: try $0.send().json) },
+      TrainingService.trainNow.command(
+        "the training", summary: "Trains the recommendation model now and waits for the result.",
         notes:
           "Nodes also train automatically as viewings arrive. Viewings written directly over CQL are picked up every"
           + " six hours.",
@@ -40,31 +39,37 @@ extension Command {
     ]
   }
 
-  private static func trainRecommender(_ arguments: Arguments) throws -> CommandResult {
-    _ = try operate(.post, "/recommender/training", arguments, "the training")
-    for _ in 0..<3600 {
-      try RealLoop.run { world in try await world.spawner.sleep(.milliseconds(500)) }
-      let report = try operate(.get, "/recommender", arguments, "the recommender")
-      if TrainingReport(response: report).isTraining == true { continue }
-      return CommandResult(report, describe(recommender: report))
+  private static func trainRecommender(_ given: OperationArguments<NoContent, NoContent>) throws -> CommandResult {
+    try given.send()
+    let status = TrainingService.status.call()
+    let client = try APIClient(given.arguments, for: status.operation)
+    return try RealLoop.run { world in
+      let deadline = world.clock.now + .seconds(1800)
+      return try await Poller(world, every: .milliseconds(500)).wait {
+        let report = try await status.send("the recommender", through: client, world: world)
+        if report.value.isTraining != true { return describe(recommender: report.json) }
+        if world.clock.now < deadline { return nil }
+        throw CommandFailure(
+          "training did not finish in 30 minutes; check with `marquee status` that most nodes are up")
+      }
     }
-    throw CommandFailure("training did not finish in 30 minutes; check with `marquee status` that most nodes are up")
   }
 
-  private static func describe(recommender json: JSON) -> String {
+  private static func describe(recommender json: JSON) -> CommandResult {
     let report = TrainingReport(response: json)
     guard let version = report.version else {
-      return "no model yet: training starts once something has been watched"
+      return CommandResult(json, "no model yet: training starts once something has been watched")
     }
     let rows = (report.measures ?? []).map {
       [$0.method, TextTable.number($0.recall, digits: 4), TextTable.number($0.gain, digits: 4)]
     }
-    return """
+    let text = """
       version \(version) (\(report.method ?? "")) of \(TextTable.time(report.trainedAtMilliseconds ?? 0))
       \(report.viewings ?? 0) viewings by \(report.profiles ?? 0) profiles, \
       \(report.trainingMilliseconds ?? 0) ms, \((report.bytes ?? 0) / 1024) KiB
       \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
       """
+    return CommandResult(json, text)
   }
 
   private static let maxViewingBytes = 1 << 30

@@ -5,16 +5,15 @@ import CLI
 import Connect
 import Home
 import LocalSystem
-import Loop
 import Web
 import World
 
 extension Command {
   public static var collectionCommands: [Command] {
     [
-      .remote(["collection", "list"], "Lists the editors' rows and billboards.") { arguments in
-        let answer = try collections(.get, arguments)
-        return CommandResult(answer, lines: CollectionText.lines(APIList<CollectionReport>(response: answer).items))
+      Collections.list.command("the collection") {
+        let all = try $0.send()
+        return CommandResult(all.json, lines: CollectionText.lines(all.value.items))
       },
       .remote(
         ["collection", "set"], "Creates or changes a row or a billboard of the home page and the storefront.",
@@ -35,9 +34,9 @@ extension Command {
         notes:
           "Options that are not given keep their values. A new collection requires --name and --titles, and is by"
           + " default the first row, everywhere and at once.", setCollection),
-      .remote(["collection", "remove"], "Removes a row or a billboard.", positions: ["ID"]) { arguments in
-        _ = try collections(.delete, arguments)
-        return CommandResult(.object(["removed": .string(arguments.words[0])]), "removed: \(arguments.words[0])")
+      Collections.remove.command("the collection", summary: "Removes a row or a billboard.", positions: ["ID"]) {
+        try $0.send()
+        return CommandResult("removed", $0[0], "removed: \($0[0])")
       },
     ]
   }
@@ -48,13 +47,14 @@ extension Command {
     var tries = 0
     while true {
       tries += 1
-      let all = APIList<CollectionReport>(response: try collections(.get, arguments)).items
+      let all = try Collections.list.call().send("the collection", arguments).value.items
       let stored = all.first { $0.collection.id == arguments.words[0] }
-      let body = FetchBody.request(try collection(stored?.collection, changedBy: arguments))
-      let condition = stored.map { FetchHeader("If-Match", "\"\($0.version)\"") } ?? FetchHeader("If-None-Match", "*")
+      var put = Collections.put.call(
+        arguments.words[0], input: try collection(stored?.collection, changedBy: arguments))
+      put.headers = [stored.map { FetchHeader("If-Match", "\"\($0.version)\"") } ?? FetchHeader("If-None-Match", "*")]
       do {
-        let answer = try collections(.put, arguments, body: body, headers: [condition])
-        return CommandResult(answer, lines: CollectionText.lines([CollectionReport(response: answer)]))
+        let answer = try put.send("the collection", arguments)
+        return CommandResult(answer.json, lines: CollectionText.lines([answer.value]))
       } catch let failure as CommandFailure where failure.problem == "precondition" && tries < maxCollectionTries {
         // Another editor has changed it since it was read.
         continue
@@ -95,17 +95,6 @@ extension Command {
       collection.translations[String(parts[0])] = parts[1].isEmpty ? nil : String(parts[1])
     }
     return collection
-  }
-
-  private static func collections(
-    _ method: FetchMethod, _ arguments: Arguments, body: FetchBody = .none, headers: [FetchHeader] = []
-  ) throws -> JSON {
-    let client = try APIClient(arguments)
-    let url = client.url("/api/v1/collections" + (method == .get ? "" : "/" + inPath(arguments.words[0])))
-    return try RealLoop.run { world in
-      let request = FetchRequest(method, url, headers: client.headers(world) + headers, body: body)
-      return try await client.send(request, "the collection", world: world)
-    }
   }
 }
 

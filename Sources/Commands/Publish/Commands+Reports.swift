@@ -44,12 +44,13 @@ extension Command {
     guard licensor == nil || grouping == .statement else {
       throw UsageFailure(message: "pass either --licensor or --by")
     }
-    var query = ["by": name, "month": arguments.text("--month"), "licensor": licensor]
-    var report = ViewingReport(response: try finishedReport("/reports/viewing", query, arguments))
-    query["month"] = report.month
+    var call = ReportRoute.viewingReport.call(
+      query: ["by": name, "month": arguments.text("--month"), "licensor": licensor])
+    var report = try finishedReport(call, arguments).value
+    call.query["month"] = report.month
     while let cursor = report.nextCursor {
-      query["cursor"] = cursor
-      let page = ViewingReport(response: try finishedReport("/reports/viewing", query, arguments))
+      call.query["cursor"] = cursor
+      let page = try finishedReport(call, arguments).value
       report.rows += page.rows
       report.nextCursor = page.nextCursor
     }
@@ -61,12 +62,16 @@ extension Command {
     return CommandResult(.null, lines: [csv.header] + report.rows.map(csv.line))
   }
 
+  private static let billingReport = Operation<NoContent, SubscriberReport>(
+    .get, "/billing/report", access: .operations, listener: .admin, name: "subscriberReport", summary: "",
+    query: [RouteField("from", .string), RouteField("to", .string)], answers: [])
+
   private static func subscriberReport(_ arguments: Arguments) throws -> CommandResult {
     let isCSV = try wantsCSV(arguments)
     let query = ["from": arguments.text("--from"), "to": arguments.text("--to")]
-    let json = try finishedReport("/billing/report", query, arguments)
-    let report = SubscriberReport(response: json)
-    return CommandResult(json, isCSV ? report.csv.replacing("\r\n", with: "\n") : ReportText.subscribers(report))
+    let answer = try finishedReport(billingReport.call(query: query), arguments)
+    let report = answer.value
+    return CommandResult(answer.json, isCSV ? report.csv.replacing("\r\n", with: "\n") : ReportText.subscribers(report))
   }
 
   private static func wantsCSV(_ arguments: Arguments) throws -> Bool {
@@ -77,17 +82,20 @@ extension Command {
   }
 
   /// Asks again while the node is counting.
-  private static func finishedReport(_ path: String, _ query: [String: String?], _ arguments: Arguments) throws -> JSON
+  private static func finishedReport<Report>(_ call: OperationCall<NoContent, Report>, _ arguments: Arguments) throws
+    -> OperationCall<NoContent, Report>.Answer
   {
-    let pairs = query.compactMap { name, value in value.map { "\(name)=\(inPath($0))" } }
-    let target = pairs.isEmpty ? path : "\(path)?\(pairs.sorted().joined(separator: "&"))"
-    var seconds = 0
-    while true {
-      let report = try operate(.get, target, arguments, "the report")
-      if report["as_of_ms"] != nil { return report }
-      seconds += 1
-      if seconds == 5 { Console.error("the node is still counting; a large report takes minutes\n") }
-      try RealLoop.run { try await $0.spawner.sleep(.seconds(1)) }
+    let client = try APIClient(arguments, for: call.operation)
+    return try RealLoop.run { world in
+      var noticeAt = world.clock.now + .seconds(4)
+      return try await Poller(world, every: .seconds(1)).wait {
+        let answer = try await call.send("the report", through: client, world: world)
+        if answer.json["as_of_ms"] != nil { return answer }
+        guard world.clock.now >= noticeAt else { return nil }
+        noticeAt = .never
+        Console.error("the node is still counting; a large report takes minutes\n")
+        return nil
+      }
     }
   }
 }

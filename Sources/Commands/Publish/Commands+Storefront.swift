@@ -5,14 +5,13 @@ import CLI
 import Connect
 import Storefront
 import Web
-import World
 
 extension Command {
   public static var storefrontCommands: [Command] {
     [
-      .remote(["storefront", "show"], "Shows whether visitors see titles and prices without an account.") {
-        storefrontResult(try operate(.get, "/storefront", $0, "the storefront"))
-      },
+      StorefrontService.getSettings.command(
+        "the storefront", summary: "Shows whether visitors see titles and prices without an account."
+      ) { storefrontResult(try $0.send().json) },
       .remote(
         ["storefront", "on"], "Shows titles, trailers and prices to visitors without an account.",
         options: [
@@ -31,13 +30,14 @@ extension Command {
     if let indexing, !["on", "off"].contains(indexing) {
       throw UsageFailure(message: "--indexing must be on or off, not \(indexing)")
     }
-    var settings = StorefrontSettings(response: try operate(.get, "/storefront", arguments, "the storefront"))
+    var settings = try StorefrontService.getSettings.call().send("the storefront", arguments).value
     settings.isOn = isOn
     if let indexing { settings.allowsIndexing = indexing == "on" }
     if let country = arguments.text("--default-country") {
       settings.defaultCountry = country == "none" ? nil : country.uppercased()
     }
-    return storefrontResult(try operate(.put, "/storefront", arguments, "the storefront", body: .request(settings)))
+    return storefrontResult(
+      try StorefrontService.putSettings.call(input: settings).send("the storefront", arguments).json)
   }
 
   private static func storefrontResult(_ answer: JSON) -> CommandResult {

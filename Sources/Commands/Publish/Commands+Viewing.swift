@@ -6,67 +6,65 @@ import Connect
 import Events
 import Home
 import Web
-import World
 
 extension Command {
   public static var viewingCommands: [Command] {
     [
-      .remote(
-        ["top"], "Shows the ten most played titles.",
+      EventService.getChart.command(
+        "the chart", summary: "Shows the ten most played titles.", positions: [],
         options: [OptionRule(name: "--country", value: "XX", help: "A country code such as GB (default: worldwide).")],
         notes:
           "An account's plays of a title count at most once an hour, and decay with a half-life of two days. Counts"
           + " are exact up to 32,768 plays per hour and country; above that, the true count is within the margin."
-      ) { arguments in
-        let region = inPath(arguments.text("--country")?.uppercased() ?? "world")
-        let chart = try operate(.get, "/charts/\(region)", arguments, "the chart")
-        return CommandResult(chart, ViewingText.top(ChartReport(response: chart)))
+      ) { given in
+        var given = given
+        given.call.parameters = [given.arguments.text("--country")?.uppercased() ?? "world"]
+        let chart = try given.send()
+        return CommandResult(chart.json, ViewingText.top(chart.value))
       },
-      .remote(
-        ["quality"], "Shows playback quality as reported by players.",
+      EventService.getQuality.command(
+        "playback quality", summary: "Shows playback quality as reported by players.",
         options: [
           OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device, edge or hour."),
           OptionRule(name: "--hours", value: "N", help: "How many hours to look back, up to 744 (default: 24)."),
-          OptionRule(name: "--video-id", value: "ID", help: "Only this title."),
         ],
         notes: "The totals are stored in marquee.playback_quality, up to five minutes after the events.", quality),
-      .remote(
-        ["experiment", "start"], "Starts an A/B test that shows a home page row to some profiles only.",
-        positions: ["NAME", "ROW"],
+      Experiments.start.command(
+        "the experiment", summary: "Starts an A/B test that shows a home page row to some profiles only.",
         options: [
           OptionRule(name: "--percent", value: "N", help: "The percentage of profiles that see the row (default: 50).")
         ],
         notes: "ROW is a row ID such as trending_now, because_you_watched or genre."
-      ) { arguments in
-        let name = arguments.words[0]
-        var body = ExperimentRequest.blank
-        body.row = arguments.words[1]
-        body.percent = try arguments.integer("--percent", in: 1...99, default: 50)
-        _ = try operate(.put, "/experiments/\(inPath(name))", arguments, "the experiment", body: .request(body))
-        return CommandResult(
-          body.json.adding([JSON.Member("name", .string(name))]), "\(name) starts on every node within 5 seconds")
+      ) { given in
+        var given = given
+        given.set("percent", to: .count(try given.arguments.integer("--percent", in: 1...99, default: 50)))
+        try given.send()
+        given.set("name", to: .string(given[0]))
+        return CommandResult(.object(given.members), "\(given[0]) starts on every node within 5 seconds")
       },
-      .remote(["experiment", "list"], "Shows each A/B test's play rate with and without its row.") { arguments in
-        let experiments = try operate(.get, "/experiments", arguments, "the experiments")
-        return CommandResult(experiments, ViewingText.experiments(APIList(response: experiments)))
+      Experiments.list.command("the experiments", summary: "Shows each A/B test's play rate with and without its row.")
+      {
+        let all = try $0.send()
+        return CommandResult(all.json, ViewingText.experiments(all.value))
       },
-      .remote(["experiment", "stop"], "Ends an A/B test and discards its counts.", positions: ["NAME"]) { arguments in
-        _ = try operate(.delete, "/experiments/\(inPath(arguments.words[0]))", arguments, "the experiment")
-        return CommandResult(.object(["stopped": .string(arguments.words[0])]), "stopped: \(arguments.words[0])")
+      Experiments.stop.command("the experiment", summary: "Ends an A/B test and discards its counts.") {
+        try $0.send()
+        return CommandResult("stopped", $0[0], "stopped: \($0[0])")
       },
     ]
   }
 
-  private static func quality(_ arguments: Arguments) throws -> CommandResult {
-    let group = arguments.text("--by") ?? "title"
+  private static func quality(_ given: OperationArguments<NoContent, APIList<QualityTotals>>) throws -> CommandResult {
+    var given = given
+    let group = given.arguments.text("--by") ?? "title"
     guard ["title", "region", "device", "edge", "hour"].contains(group) else {
       throw UsageFailure(message: "--by must be title, region, device, edge or hour, not \(group)")
     }
-    let hours = try arguments.integer("--hours", in: 1...(group == "edge" ? 168 : 744), default: 24)
-    let title = arguments.text("--video-id").map { "&video_id=\(inPath($0))" } ?? ""
-    let path = "/quality?by=\(group == "title" ? "video_id" : group)&hours=\(hours)\(title)"
-    let totals = try operate(.get, path, arguments, "playback quality")
-    return CommandResult(totals, ViewingText.quality(APIList(response: totals), by: group))
+    let hours = try given.arguments.integer("--hours", in: 1...(group == "edge" ? 168 : 744), default: 24)
+    given.call.query["by"] = group == "title" ? "video_id" : group
+    given.call.query["hours"] = "\(hours)"
+    let totals = try given.send()
+    return CommandResult(totals.json, ViewingText.quality(totals.value, by: group))
   }
 }
 

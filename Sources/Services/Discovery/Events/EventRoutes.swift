@@ -8,6 +8,19 @@ import Web
 extension EventService: Service {
   private static let maxShown = 200
 
+  public static let getChart = Operation<NoContent, ChartReport>(
+    .get, "/charts/{region}", access: .operations, listener: .admin, name: "chart",
+    summary: "Lists the most played titles in a country or worldwide, with each count's margin of error.",
+    command: ["top"], answers: [(200, "The titles that at least three accounts have watched, most played first.")])
+  public static let getQuality = Operation<NoContent, APIList<QualityTotals>>(
+    .get, "/quality", access: .operations, listener: .admin, name: "quality",
+    summary: "Returns playback quality totals from player events.", command: ["quality"],
+    query: [
+      RouteField("by", .oneOf(Quality.groups + ["edge", "hour"]), option: .omitted),
+      RouteField("hours", .integer, "Number of recent hours to include: up to 744, or 168 by edge.", option: .omitted),
+      RouteField("video_id", .string, isRequired: false, "Only this title.", option: .named("--video-id", value: "ID")),
+    ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")])
+
   public var routes: [Route] {
     [
       Route(
@@ -23,26 +36,12 @@ extension EventService: Service {
         try? await self.recorder?.save(request.json["playback_session_id"].uuid())
         return WebResponse(204)
       },
-      Route(
-        .get, "/charts/{region}", access: .operations, listener: .admin, operation: "chart",
-        summary: "Lists the most played titles in a country or worldwide, with each count's margin of error.",
-        answers: [(200, "The titles that at least three accounts have watched, most played first.")],
-        result: .response(ChartReport.self)
-      ) { request in
+      Self.getChart.route { request, _ in
         let isKnown = [Chart.world, Chart.nowhere].contains(request.parameters["region"])
         let region = request.parameter("region")
-        return WebResponse(self.chart(try isKnown ? region.text() : region.country()))
+        return self.chart(try isKnown ? region.text() : region.country())
       },
-      Route(
-        .get, "/quality", access: .operations, listener: .admin, operation: "quality",
-        summary: "Returns playback quality totals from player events.",
-        query: [
-          RouteField("by", .oneOf(Quality.groups + ["edge", "hour"])),
-          RouteField("hours", .integer, "Number of recent hours to include: up to 744, or 168 by edge."),
-          RouteField("video_id", .string, isRequired: false),
-        ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")],
-        result: .response(APIList<QualityTotals>.self)
-      ) { request in WebResponse(APIList(try await self.sums(request.query))) },
+      Self.getQuality.route { request, _ in APIList(try await self.sums(request.query)) },
     ]
   }
 

@@ -9,7 +9,7 @@ import Web
 import World
 
 /// Loop-bound.
-final class Collections {
+public final class Collections {
   private struct Stored: APIObject {
     static var blank: Self { Self() }
     /// By position, then by ID.
@@ -20,7 +20,22 @@ final class Collections {
 
   private static let maxCount = 50
   private static let path = "/api/v1/collections"
-  private static let noQuorum = (503, "Too few nodes are up for a quorum.")
+
+  public static let list = Operation<NoContent, APIList<CollectionReport>>(
+    .get, path, access: .content, name: "collections", summary: "Lists the editors' rows and billboards.",
+    command: ["collection", "list"], answers: [(200, "The collections, by position.")])
+  public static let put = Operation<TitleCollection, CollectionReport>(
+    .put, path + "/{collection_id}", access: .content, name: "putCollection",
+    summary: "Creates or replaces an editors' row or billboard.",
+    answers: [
+      (200, "The collection."), (400, "The request is malformed, or names an unknown title."),
+      (409, "There are too many collections."), (412, "If-Match does not match the current version."),
+    ])
+  public static let remove = Operation<NoContent, NoContent>(
+    .delete, path + "/{collection_id}", access: .content, name: "removeCollection",
+    summary: "Removes an editors' row or billboard. Its titles stay in the catalogue.",
+    command: ["collection", "remove"],
+    answers: [(204, "It was removed."), (400, "The ID is malformed."), (404, "No such collection.")])
 
   /// Those whose period includes now.
   private(set) var current: [TitleCollection] = []
@@ -53,37 +68,18 @@ final class Collections {
 
   var routes: [Route] {
     [
-      Route(
-        .get, Self.path, access: .content, operation: "collections",
-        summary: "Lists the editors' rows and billboards.", answers: [(200, "The collections, by position.")],
-        result: .response(APIList<CollectionReport>.self)
-      ) { _ in
+      Self.list.route { _, _ in
         try await self.refresh()
-        return WebResponse(APIList(self.document.value.all.map(self.report)))
+        return APIList(self.document.value.all.map(self.report))
       },
-      Route(
-        .put, Self.path + "/{collection_id}", access: .content, operation: "putCollection",
-        summary: "Creates or replaces an editors' row or billboard.", body: .request(TitleCollection.self),
-        answers: [
-          (200, "The collection."), (400, "The request is malformed, or names an unknown title."),
-          (409, "There are too many collections."), (412, "If-Match does not match the current version."),
-          Self.noQuorum,
-        ], result: .response(CollectionReport.self)
-      ) { request in
-        var collection = try TitleCollection(request: request.json)
+      Self.put.route { request, given in
+        var collection = given
         collection.id = try Self.id(in: request)
         try await self.check(collection.videoIDs, request.json["video_ids"])
         try await self.put(collection, if: request.head)
-        return WebResponse(self.report(collection))
+        return self.report(collection)
       },
-      Route(
-        .delete, Self.path + "/{collection_id}", access: .content, operation: "removeCollection",
-        summary: "Removes an editors' row or billboard. Its titles stay in the catalogue.",
-        answers: [(204, "It was removed."), (400, "The ID is malformed."), (404, "No such collection."), Self.noQuorum]
-      ) { request in
-        try await self.remove(Self.id(in: request))
-        return WebResponse(204)
-      },
+      Self.remove.perform { request, _ in try await self.remove(Self.id(in: request)) },
     ]
   }
 

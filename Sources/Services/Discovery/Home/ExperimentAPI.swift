@@ -9,8 +9,8 @@ public struct ExperimentRequest: APIObject {
 
   public mutating func list(_ field: inout APIFields) {
     let rows = Row.Kind.allCases.map(\.rawValue)
-    field("row", &row, kind: .oneOf(rows)) { try $0.oneOf(rows) }
-    field("percent", &percent) { try $0.int(in: 1...99) }
+    field("row", &row, kind: .oneOf(rows), option: .position("ROW")) { try $0.oneOf(rows) }
+    field("percent", &percent, option: .omitted) { try $0.int(in: 1...99) }
   }
 }
 

@@ -20,7 +20,7 @@ struct Experiment {
 }
 
 /// Loop-bound.
-final class Experiments {
+public final class Experiments {
   private static let maxRunning = 8
   /// Those with the smallest digests are a sample of all.
   private static let maxCompared = 200_000
@@ -89,9 +89,8 @@ final class Experiments {
     return found
   }
 
-  private func begin(_ request: WebRequest) async throws {
+  private func begin(_ request: WebRequest, _ body: ExperimentRequest) async throws {
     let name = try request.parameter("name").identifier(maxBytes: 64)
-    let body = try ExperimentRequest(request: request.json)
     let kind = body.row
     let percent = Int64(body.percent)
     try await read()
@@ -139,42 +138,36 @@ final class Experiments {
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/experiments", access: .operations, listener: .admin, operation: "experiments",
-        summary: "Lists the running experiments, with how many profiles played a title with and without the row.",
-        answers: [(200, "The experiments, each with the difference in play rate and its 95% margin of error.")],
-        result: .response(APIList<ExperimentResult>.self)
-      ) { _ in
+      Self.list.route { _, _ in
         try await self.read()
         var compared: [ExperimentResult] = []
         for experiment in self.running { compared.append(try await self.compare(experiment)) }
-        return WebResponse(APIList(compared))
+        return APIList(compared)
       },
-      Route(
-        .put, "/experiments/{name}", access: .operations, listener: .admin, operation: "startExperiment",
-        summary: "Starts an experiment that shows a row type to only a percentage of profiles.",
-        body: .request(ExperimentRequest.self),
-        answers: [
-          (204, "The experiment is running."),
-          (409, "Another experiment has this name or row, or too many are running."),
-        ]
-      ) { request in
-        try await self.begin(request)
-        return WebResponse(204)
-      },
-      Route(
-        .delete, "/experiments/{name}", access: .operations, listener: .admin, operation: "stopExperiment",
-        summary: "Stops an experiment, shows the row to all profiles again and deletes the results.",
-        answers: [(204, "The experiment was stopped.")]
-      ) { request in
-        try await self.end(self.named(by: request))
-        return WebResponse(204)
-      },
+      Self.start.perform(begin),
+      Self.stop.perform { request, _ in try await self.end(self.named(by: request)) },
     ]
   }
 }
 
 extension Experiments {
+  public static let list = Operation<NoContent, APIList<ExperimentResult>>(
+    .get, "/experiments", access: .operations, listener: .admin, name: "experiments",
+    summary: "Lists the running experiments, with how many profiles played a title with and without the row.",
+    command: ["experiment", "list"],
+    answers: [(200, "The experiments, each with the difference in play rate and its 95% margin of error.")])
+  public static let start = Operation<ExperimentRequest, NoContent>(
+    .put, "/experiments/{name}", access: .operations, listener: .admin, name: "startExperiment",
+    summary: "Starts an experiment that shows a row type to only a percentage of profiles.",
+    command: ["experiment", "start"],
+    answers: [
+      (204, "The experiment is running."), (409, "Another experiment has this name or row, or too many are running."),
+    ])
+  public static let stop = Operation<NoContent, NoContent>(
+    .delete, "/experiments/{name}", access: .operations, listener: .admin, name: "stopExperiment",
+    summary: "Stops an experiment, shows the row to all profiles again and deletes the results.",
+    command: ["experiment", "stop"], answers: [(204, "The experiment was stopped.")])
+
   static let tables = [
     ServiceTable(
       "marquee.experiments",

@@ -13,6 +13,14 @@ import World
 public final class StorefrontService: Service {
   private static let off = Problem.notFound("The storefront is off, or closed to search engines.")
 
+  public static let getSettings = Operation<NoContent, StorefrontSettings>(
+    .get, "/storefront", access: .operations, listener: .admin, name: "storefront",
+    summary: "Returns the settings of the public storefront.", command: ["storefront", "show"],
+    answers: [(200, "The settings.")])
+  public static let putSettings = Operation<StorefrontSettings, StorefrontSettings>(
+    .put, "/storefront", access: .operations, listener: .admin, name: "putStorefront",
+    summary: "Turns the public storefront on or off.", answers: [(200, "The settings.")])
+
   private let settings: SettingsDocument<StorefrontSettings>
   private let pages: PublicPages
   private let sources: StorefrontSources
@@ -68,28 +76,18 @@ public final class StorefrontService: Service {
   }
 
   private var settingsRoutes: [Route] {
-    let answers = [(200, "The settings."), (503, "Too few nodes are up for a quorum.")]
-    return [
-      Route(
-        .get, "/storefront", access: .operations, listener: .admin, operation: "storefront",
-        summary: "Returns the settings of the public storefront.", answers: answers,
-        result: .response(StorefrontSettings.self)
-      ) { _ in
+    [
+      Self.getSettings.route { _, _ in
         try await self.settings.read()
-        return WebResponse(self.settings.value)
+        return self.settings.value
       },
-      Route(
-        .put, "/storefront", access: .operations, listener: .admin, operation: "putStorefront",
-        summary: "Turns the public storefront on or off.", body: .request(StorefrontSettings.self),
-        answers: answers + [(400, "The request is malformed.")], result: .response(StorefrontSettings.self)
-      ) { request in
-        let wanted = try StorefrontSettings(request: request.json)
+      Self.putSettings.route { request, wanted in
         if let country = wanted.defaultCountry, country != self.settings.value.defaultCountry,
           let onSale = try await self.sources.seller?.countriesOnSale(), !onSale.isEmpty, !onSale.contains(country)
         {
           throw request.json["default_country"].refused("No plan is on sale in \(country). Publish its prices first.")
         }
-        return WebResponse(try await self.settings.update { $0 = wanted })
+        return try await self.settings.update { $0 = wanted }
       },
     ]
   }

@@ -163,26 +163,26 @@ extension TrainingService: Service {
     ]
   }
 
+  public static let status = Operation<NoContent, TrainingReport>(
+    .get, "/recommender", access: .operations, listener: .admin, name: "recommender",
+    summary: "Returns the published recommender's version, training data size and quality metrics.",
+    command: ["recommend", "status"],
+    answers: [(200, "The status. is_training is true until a training requested on this node has finished.")])
+  public static let trainNow = Operation<NoContent, NoContent>(
+    .post, "/recommender/training", access: .operations, listener: .admin, name: "trainRecommender",
+    summary: "Trains the recommender on all viewing history, as soon as this node acquires the lease.",
+    command: ["recommend", "train"], answers: [(202, "Training is scheduled.")])
+
   public var routes: [Route] {
     [
-      Route(
-        .get, "/recommender", access: .operations, listener: .admin, operation: "recommender",
-        summary: "Returns the published recommender's version, training data size and quality metrics.",
-        answers: [(200, "The status. is_training is true until a training requested on this node has finished.")],
-        result: .response(TrainingReport.self)
-      ) { _ in
+      Self.status.rawRoute { _ in
         let isTraining = self.isAsked
         let report = try await self.published(in: self.session).report
         return WebResponse(json: report.adding(TrainingReport(isTraining: isTraining).apiMembers))
       },
-      Route(
-        .post, "/recommender/training", access: .operations, listener: .admin, operation: "trainRecommender",
-        summary: "Trains the recommender on all viewing history, as soon as this node acquires the lease.",
-        answers: [(202, "Training is scheduled."), (503, "Too few nodes are up for a quorum.")]
-      ) { _ in
+      Self.trainNow.perform { _, _ in
         _ = try await self.session.strong.read("SELECT fence FROM \(Self.table) WHERE name = ?", [Self.key])
         self.isAsked = true
-        return WebResponse(202)
       },
     ]
   }

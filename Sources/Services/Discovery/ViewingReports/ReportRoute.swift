@@ -4,7 +4,7 @@ import Base
 import Web
 
 /// Loop-bound.
-struct ReportRoute {
+public struct ReportRoute {
   private static let maxCSVBytes = 16 << 20
 
   /// Which rows of which count are asked for.
@@ -16,28 +16,26 @@ struct ReportRoute {
     var pages: Range<Int> { 0..<(header.pageCounts[grouping.rawValue] ?? 0) }
   }
 
+  public static let viewingReport = Operation<NoContent, ViewingReport>(
+    .get, "/reports/viewing", access: .operations, listener: .admin, name: "viewingReport",
+    summary: "Returns a month's played time, viewers, plays and completions.",
+    query: [
+      RouteField("month", .string, isRequired: false, "Such as 2026-11, in UTC. Default: the current month."),
+      RouteField(
+        "by", ViewingGrouping.apiKind(isRequest: true), isRequired: false,
+        "Default: title. A statement is by licensor, title and country."),
+      RouteField("licensor", .string, isRequired: false, "Only this licensor's rows. Needs by=statement."),
+      RouteField("format", .oneOf(["json", "csv"]), isRequired: false, "Default: json."), Cursors.field,
+    ],
+    answers: [
+      (200, "Up to 500 rows, or all of them as CSV."), (202, "The month is being counted. Ask again in a second."),
+      (404, "Nothing is recorded for the month."), (422, "The CSV file would be too large."),
+    ])
+
   let queue: CountQueue
   let store: ReportStore
 
-  var route: Route {
-    Route(
-      .get, "/reports/viewing", access: .operations, listener: .admin, operation: "viewingReport",
-      summary: "Returns a month's played time, viewers, plays and completions.",
-      query: [
-        RouteField("month", .string, isRequired: false, "Such as 2026-11, in UTC. Default: the current month."),
-        RouteField(
-          "by", ViewingGrouping.apiKind(isRequest: true), isRequired: false,
-          "Default: title. A statement is by licensor, title and country."),
-        RouteField("licensor", .string, isRequired: false, "Only this licensor's rows. Needs by=statement."),
-        RouteField("format", .oneOf(["json", "csv"]), isRequired: false, "Default: json."), Cursors.field,
-      ],
-      answers: [
-        (200, "Up to 500 rows, or all of them as CSV."), (202, "The month is being counted. Ask again in a second."),
-        (400, "The query is malformed."), (404, "Nothing is recorded for the month."),
-        (422, "The CSV file would be too large."), (503, "Too few nodes are up."),
-      ], result: .response(ViewingReport.self)
-    ) { try await answer($0.query) }
-  }
+  var route: Route { Self.viewingReport.rawRoute { try await answer($0.query) } }
 
   private func answer(_ query: RequestValue) async throws -> WebResponse {
     guard let month = Month(try query.optional("month")?.text() ?? "\(queue.currentMonth)") else {
