@@ -264,11 +264,8 @@ struct CellReader {
       warn(Self.dayNumber)
       return .integer(milliseconds)
     }
-    if number > 0, number < 1e11 {
-      // Seconds, or a spreadsheet's days, would lift an embargo. Earlier releases took any integer under this name.
-      guard word == nil, target.rank == 1 else { throw Mismatch(message: expectation) }
-      warn("As milliseconds, the time is before 1974, so the title is live at once.")
-    }
+    // Seconds, or a spreadsheet's days, would lift an embargo.
+    if number > 0, number < 1e11 { throw Mismatch(message: expectation) }
     return try wholeNumber(number, expectation)
   }
 
