@@ -25,21 +25,15 @@ final class CountingBed {
   }
 
   let company: Company
-  var level = FeatureLevel.four
   var datacenters = 1
-  var upheavals: UInt64 = 0
   private(set) var nodes: [EventService] = []
   private var runners: [JobRunner] = []
   private var turn = 0
 
   var now: Int64 { company.now }
 
-  init(nodes count: Int, level: FeatureLevel = .newest) throws {
+  init(nodes count: Int) throws {
     company = try Company()
-    try ServiceTable.statements(
-      creating: [ChartAccounts.table], replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}"
-    ).forEach(company.cql)
-    self.level = level
     grow(to: count)
     pass(seconds: 6)
   }
@@ -65,8 +59,8 @@ final class CountingBed {
   private func start(_ number: Int) -> (EventService, JobRunner) {
     let cluster = CountingCluster(
       session: Session(runner: EngineRunner(engine: company.bed.engine), principal: .service("test")),
-      level: { self.level }, nodes: { self.nodes.indices.map { "dc\($0 % self.datacenters)" } },
-      isClockRight: { true }, upheavals: { self.upheavals })
+      level: { .newest }, nodes: { self.nodes.indices.map { "dc\($0 % self.datacenters)" } },
+      isClockRight: { true })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
       cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in true })
@@ -101,9 +95,7 @@ final class CountingBed {
     let json = try JSON(parsing: #"{\#(names),"device_type":"web","edge":"e1","events":[\#(event)]}"#)
     let batch = try EventBatch(RequestValue(json), now: now)
     let node = nextNode
-    try RequestContext(id: "").starting {
-      company.loop.world.start { try await node.counter.writer.keep(batch, region: "GB") }
-    }.finish(on: company.loop)
+    try company.loop.run { try await node.counter.writer.keep(batch, region: "GB") }
   }
 
   func play(_ title: String, by account: Int) throws {
@@ -140,13 +132,5 @@ final class CountingBed {
     replica.reads = []
     replica.writes = []
     return found
-  }
-}
-
-extension Outcome {
-  @discardableResult
-  fileprivate func finish(on loop: TestLoop) throws -> Value {
-    loop.drain()
-    return try get()
   }
 }

@@ -48,17 +48,16 @@ import World
     #expect(try bed.seconds() == 11)
   }
 
-  @Test func aRetryCountsOnceAcrossAnUpgradeAndGrowth() throws {
-    let bed = try CountingBed(nodes: 3, level: .three)
+  @Test func aRetryCountsOnceAcrossGrowthAndWithAnIDThatStatesNoShard() throws {
+    let bed = try CountingBed(nodes: 3)
     let time = bed.now
-    let old = bed.begin()
+    let ids = bed.company.loop.world.timeUUIDs
+    let old = ids.next()
     try bed.send(0, of: old)
-    try bed.send(0, of: bed.begin(), title: "b")
+    try bed.send(0, of: ids.next(), title: "b")
     bed.pass(seconds: 70, step: 10)
-    #expect(try bed.seconds() == 2 && bed.rows("count_queues") + bed.rows("event_shards") == 0)
-    // This one is only marked when the level rises.
-    try bed.send(0, of: bed.begin(), title: "c")
-    bed.level = .four
+    #expect(try bed.seconds() == 2)
+    try bed.send(0, of: ids.next(), title: "c")
     bed.pass(seconds: 6)
     let small = bed.begin()
     try bed.send(0, of: small, title: "b", at: time)
@@ -71,7 +70,7 @@ import World
     for playback in [old, small, large] { try bed.send(1, of: playback) }
     bed.pass(seconds: 300, step: 10)
     #expect(try bed.seconds() == 7 && bed.seconds(by: "edge") == 7)
-    #expect(bed.rows("playback_events") == 7 && bed.rows("recounts") == 0)
+    #expect(bed.rows("playback_events") == 7 && bed.rows("count_queues") == 0)
   }
 
   @Test func aMarkStaysUntilEnoughReplicasHaveAnswered() throws {
@@ -86,6 +85,24 @@ import World
     replica.unavailable = []
     bed.pass(seconds: 60, step: 10)
     #expect(bed.rows("count_queues") == 0)
+  }
+
+  @Test func nothingIsCountedWithoutAQuorumAndEverythingOnceAfterwards() throws {
+    let bed = try CountingBed(nodes: 5)
+    func plays() -> Double? { bed.company.shelf.charts["GB"]?.top.first?.plays }
+    for account in 1...3 { try bed.play("a", by: account) }
+    bed.pass(seconds: 8)
+    try bed.send(0, of: bed.begin())
+    bed.company.bed.replica.unavailable = [.localQuorum, .all]
+    try bed.send(0, of: bed.begin())
+    try bed.play("a", by: 4)
+    bed.company.shelf.charts = [:]
+    bed.restart()
+    bed.pass(seconds: 300, step: 10)
+    #expect(try bed.seconds() == 0 && plays() == 3, "only the stored chart is read from one replica")
+    bed.company.bed.replica.unavailable = []
+    bed.pass(seconds: 100, step: 10)
+    #expect(try bed.seconds() == 2 && plays() == 4 && bed.rows("count_queues") == 0)
   }
 
   @Test func aMinuteIsSummedAgainWhenADatacenterIsBack() throws {

@@ -22,9 +22,6 @@ import World
 
   init() throws {
     company = try Company()
-    try ServiceTable.statements(
-      creating: [ChartAccounts.table], replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}"
-    ).forEach(company.cql)
     playback = company.loop.world.timeUUIDs.next()
     for id in ["a", "b"] {
       company.add(title: id)
@@ -34,10 +31,10 @@ import World
 
   /// A node that knows nothing but the store.
   @discardableResult
-  private func node(counts: Bool = true, level: FeatureLevel = .newest) -> EventService {
+  private func node(counts: Bool = true) -> EventService {
     let cluster = CountingCluster(
       session: Session(runner: EngineRunner(engine: company.bed.engine), principal: .service("test")),
-      level: { level }, nodes: { ["dc1"] }, isClockRight: { true }, upheavals: { 0 })
+      level: { .newest }, nodes: { ["dc1"] }, isClockRight: { true })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
       cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in false })
@@ -75,25 +72,23 @@ import World
     company.shelf.charts[region]?.top.map { "\($0.videoID) \($0.plays)" } ?? []
   }
 
-  @Test(arguments: [FeatureLevel.three, .four])
-  func anEventIsCountedOnceWhoeverTakesAndCountsIt(level: FeatureLevel) throws {
+  @Test func anEventIsCountedOnceWhoeverTakesAndCountsIt() throws {
     let events = [
       event(0, "start", #","duration_ms":800"#), event(1, "heartbeat", #","duration_ms":60000,"bitrate":3000"#),
       event(2, "rebuffer", #","duration_ms":500"#), event(3, "switch"), event(4, "error", #","error":"x""#),
       event(5, "stop", #","duration_ms":1000,"bitrate":1000"#),
     ]
-    let first = node(level: level)
+    let first = node()
     try tell(Array(events[..<3]))
     company.pass(seconds: 11)
     try tell(Array(events[1...]))
     company.stop(first)
-    node(level: level)
+    node()
     company.pass(seconds: 70)
     #expect(
       try company.operate(.get, "/quality?by=device&hours=1").json?["sums"]?.text
         == #"[{"name":"other","starts":1,"startup_ms":800,"played_ms":61000,"kilobits":181000,"rebuffers":1,"#
         + #""rebuffer_ms":500,"switches":1,"errors":1,"stops":1}]"#)
-    #expect(company.bed.rows("SELECT * FROM marquee.recounts").isEmpty)
     #expect(company.bed.rows("SELECT * FROM marquee.count_queues").isEmpty)
   }
 
@@ -124,9 +119,8 @@ import World
     #expect(statuses == Array(repeating: 204, count: 10) + [429])
   }
 
-  @Test(arguments: [FeatureLevel.three, .four])
-  func chartsCountAccountsByCountryAndForget(level: FeatureLevel) throws {
-    let node = node(level: level)
+  @Test func chartsCountAccountsByCountryAndForget() throws {
+    let node = node()
     for _ in 0..<3 { try play("a", by: 1...4, at: node) }
     try play("b", by: 5...10, in: "DE", at: node)
     company.pass(seconds: 8)
@@ -149,9 +143,8 @@ import World
     #expect(top(Chart.world) == ["b 3.0"] && top(Chart.nowhere) == ["b 3.0"])
   }
 
-  @Test(arguments: [FeatureLevel.three, .four])
-  func aTitleEntersAChartWithItsThirdAccount(level: FeatureLevel) throws {
-    let node = node(level: level)
+  @Test func aTitleEntersAChartWithItsThirdAccount() throws {
+    let node = node()
     func titles(_ region: String) -> [String] {
       company.pass(seconds: 8)
       let chart = company.shelf.charts[region]
