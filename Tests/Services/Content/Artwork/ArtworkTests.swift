@@ -31,7 +31,7 @@ import World
       session: AvailableSession(session: session, clock: loop.clock),
       shelf: Shelf(clock: loop.clock),
       converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work"),
-      world: loop.world, featureLevel: { .newest },
+      world: loop.world,
       drawnPoster: { id in
         if id == "draft" { throw Problem.notFound() }
         return WebResponse(200, contentType: "image/svg+xml", bytes: Array("drawn".utf8))

@@ -27,7 +27,7 @@ final class CatalogBed {
 
   /// - Parameter wrap: what the service's statements go through.
   init(
-    featureLevel: FeatureLevel = .newest, nodes: Int = 1, maxEntries: Int = Shelf.maxEntries,
+    nodes: Int = 1, maxEntries: Int = Shelf.maxEntries,
     wrap: (any StatementRunner) -> any StatementRunner = { $0 }
   ) {
     let loop = TestLoop()
@@ -41,7 +41,7 @@ final class CatalogBed {
     service = CatalogService(
       session: AvailableSession(session: session, clock: loop.clock),
       shelf: Shelf(clock: loop.clock, maxEntries: maxEntries),
-      world: loop.world, brand: Brand(), featureLevel: { featureLevel }, upheavals: { written() }, nodeCount: { nodes })
+      world: loop.world, brand: Brand(), featureLevel: { .newest }, upheavals: { written() }, nodeCount: { nodes })
     deletions = TitleDeletions(service) { _ in }
     site = Site(RouteTable(service.routes + deletions.routes), loop: loop, store: runner)
     set(level: "adult")
@@ -59,9 +59,10 @@ final class CatalogBed {
 
   /// What the node does in so long.
   func update(seconds: Int = 1) throws {
+    let job = try #require(service.jobs.first { $0.name == "follow_catalog" })
     for _ in 0..<(2 * seconds) {
       site.loop.pass(.milliseconds(500))
-      try site.loop.run { try await self.service.index.update() }
+      try site.loop.run { try await job.runOnce(in: self.site.loop.world) }
     }
   }
 

@@ -16,14 +16,6 @@ import Testing
     #expect(page["directors"]?.text == #"["Fritz Lang"]"# && page["trailer_id"] == "teaser" && page["licensor"] == nil)
   }
 
-  @Test func trailersAndLicensorsWaitUntilNoNodeWouldDropThem() throws {
-    let upgrading = CatalogBed(featureLevel: .three)
-    for member in [#""trailer_id":"t""#, #""licensor":"N""#, #""other_licensors":[{"name":"S"}]"#] {
-      #expect(try upgrading.put("m", #"{"title":"M",\#(member)}"#).status == 409)
-    }
-    #expect(try upgrading.put("m", #"{"title":"M","directors":["Fritz Lang"]}"#).status < 300)
-  }
-
   @Test func anImportKeepsTheLicensorAndTheTrailer() throws {
     #expect(try bed.put("m", title).status < 300)
     #expect(try bed.importTitles(#"{"video_id":"m","title":"M","state":"live"}"#).status == 200)

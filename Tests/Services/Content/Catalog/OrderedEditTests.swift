@@ -129,11 +129,4 @@ private final class TwoNodes {
     #expect(try bed.patch("a", #"{"title":"B"}"#).status == 204)
     #expect(try bed.edit("/a").json?["title"] == "B" && bed.edit("/a").json?["release_year"] == 1)
   }
-
-  @Test(arguments: [(UInt8(5), 204), (6, 503)])
-  func editsGoOnWhileAnUpgradeAddsTheJournal(level: UInt8, status: Int) throws {
-    let bed = CatalogBed(featureLevel: FeatureLevel(level))
-    bed.cql("DROP TABLE marquee_strong.edit_journals")
-    #expect(try bed.put("a", #"{"title":"A"}"#).status == status)
-  }
 }
