@@ -93,13 +93,14 @@ import Testing
     #expect(try watchOffline("cedar-2") == 400)
   }
 
-  @Test(arguments: [true, false]) func anEarlierReleasesGrantStillCounts(hasColumns: Bool) throws {
+  @Test func anEarlierReleasesGrantStillCounts() throws {
     try addAdultEpisodeAndBecomeAChild()
-    let columns = ["played_id", "is_download", "ends_at"]
-    for column in columns { bed.cql("ALTER TABLE marquee.playback_decisions DROP \(column)") }
     let stream = try bed.begin("cedar", as: 0)
-    for (column, type) in zip(columns, ["TEXT", "BOOLEAN", "TIMESTAMP"]) where hasColumns {
+    bed.loop.pass(.seconds(1))
+    for (column, type) in [("played_id", "TEXT"), ("is_download", "BOOLEAN"), ("ends_at", "TIMESTAMP")] {
+      bed.cql("ALTER TABLE marquee.playback_decisions DROP \(column)")
       bed.cql("ALTER TABLE marquee.playback_decisions ADD \(column) \(type)")
+      #expect(Set(bed.bed.rows("SELECT \(column) FROM marquee.playback_decisions")) == ["null"])
     }
     endPlan()
     #expect(try counts(stream + #","episode_id":"cedar-1""#) && watchOffline("cedar-1") == 204)
