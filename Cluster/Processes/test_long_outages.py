@@ -19,6 +19,8 @@ EDGE = f"{MEDIA}:{EDGE_PORT}"
 SHORT_PASSES = {"limits.media_pass_s": 24}
 # The film also plays before and after the outage.
 SPARE_SECONDS = 300
+# A published encode is on every node's home page within this time.
+NEW_ENCODE_SECONDS = 2
 AUTOPLAY = "--autoplay-policy=no-user-gesture-required"
 NOTE_ORIGINS = """window.origins = new Set()
 new PerformanceObserver(list => list.getEntries().filter(one => one.name.includes(".mp4"))
@@ -157,18 +159,11 @@ def running_edge(bed):
 
 
 def start_film(bed, device, name):
+    time.sleep(NEW_ENCODE_SECONDS)
     # A small window costs less to draw.
     device.resize(480, 360)
     sign_up(device, name, SITE)
     bed.cluster.marquee("account", "plan", f"{name.lower()}@example.org", "standard")
-
-    def offers_the_film():
-        """A title reaches the home page some seconds after its encode."""
-        device.open(f"{SITE}/")
-        device.wait(lambda: device.all("link", "Play") or "nothing here" in device.text, "the home page is drawn")
-        return device.all("link", "Play")
-
-    wait_until(lambda: device.all("link", "Play") or offers_the_film(), 60, "the home page offers the film")
     device.run(NOTE_ORIGINS)
     device.click("link", "Play")
     plays(device)
