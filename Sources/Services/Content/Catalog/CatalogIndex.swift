@@ -68,7 +68,7 @@ final class CatalogIndex {
 
   var sharesScans: Bool { !shelf.isWhole && isClusterLarge }
 
-  /// One round. The shelf is filled and kept up from one replica too, but then stays in doubt, and vouches for no other.
+  /// One round. One replica may fill the shelf and keep it up, but the copy is then in doubt and publishes no digest.
   func update() async throws {
     if !shelf.isWhole { isClusterLarge = nodeCount() > Self.maxUnsharedScans }
     var isSure = false
