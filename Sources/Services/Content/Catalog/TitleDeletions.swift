@@ -26,6 +26,19 @@ public final class TitleDeletions: Service {
   ]
 
   private static let path = "/api/v1/catalog/{video_id}/deletion"
+  private static let refusals = [
+    (404, "No such title."), (412, "If-Match does not match the title's current version."),
+  ]
+
+  public static let deleteTitle = Operation<NoContent, TitleDeletion>(
+    .put, path, access: .content, name: "deleteTitle",
+    summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
+    command: ["title", "delete"], answers: [(200, "The title is deleted.")] + refusals)
+  public static let undeleteTitle = Operation<NoContent, NoContent>(
+    .delete, path, access: .content, name: "undeleteTitle",
+    summary: "Undoes a deletion. The title has the state that it had before.", command: ["title", "undelete"],
+    answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")] + refusals)
+
   private static let undoMilliseconds = 7 * CivilTime.millisecondsPerDay
   /// So that no undo is under way when the purge begins.
   private static let marginMilliseconds: Int64 = 3_600_000
@@ -35,7 +48,7 @@ public final class TitleDeletions: Service {
   private let world: World
   private let removeMedia: (_ videoID: String) async throws -> Void
 
-  /// - Parameter removeMedia: deletes other services' rows about an ID. It may be called again.
+  /// - Parameter removeMedia: deletes other services' rows about an ID, at a quorum. It may be called again.
   public init(_ catalog: CatalogService, removeMedia: @escaping (String) async throws -> Void) {
     lookup = catalog.lookup
     edits = catalog.edits
@@ -50,27 +63,14 @@ public final class TitleDeletions: Service {
   }
 
   public var routes: [Route] {
-    let refusals = [(404, "No such title."), (503, "Too few nodes are up.")]
-    let changeRefusals = refusals + [(412, "If-Match does not match the title's current version.")]
-    return [
+    [
       Route(
         .get, Self.path, access: .content, operation: "titleDeletion", summary: "Says whether a title is deleted.",
-        answers: [(200, "The deletion, if any.")] + refusals, result: .response(TitleDeletion.self)
+        answers: [(200, "The deletion, if any."), (404, "No such title.")], result: .response(TitleDeletion.self)
       ) { WebResponse(Self.deletion(of: try await self.entry($0, in: self.lookup.entry).stored)) },
-      Route(
-        .put, Self.path, access: .content, operation: "deleteTitle",
-        summary: "Deletes a film, an episode, or a series with its episodes. That can be undone for 7 days.",
-        answers: [(200, "The title is deleted."), (409, "An upgrade is unfinished.")] + changeRefusals,
-        result: .response(TitleDeletion.self)
-      ) { WebResponse(try await self.delete($0)) },
-      Route(
-        .delete, Self.path, access: .content, operation: "undeleteTitle",
-        summary: "Undoes a deletion. The title has the state that it had before.",
-        answers: [(204, "The title is not deleted."), (409, "It is too late, or its series is deleted.")]
-          + changeRefusals
-      ) { request in
+      Self.deleteTitle.route { request, _ in try await self.delete(request) },
+      Self.undeleteTitle.perform { request, _ in
         try await self.edits.perform(for: request) { try await self.undo(request, in: $0) }
-        return WebResponse(204)
       },
     ]
   }
@@ -79,14 +79,12 @@ public final class TitleDeletions: Service {
   public func purgedTitles() async throws -> [String: DeletedTitle] {
     var titles: [String: DeletedTitle] = [:]
     let select = "SELECT series_id, title FROM marquee.deleted_titles"
-    try await ifTableExists {
-      try await store.session.scan(select, pageRows: 200, spawner: world.spawner) { rows in
-        for row in rows {
-          guard let title = Title(stored: try row.required("title")) else { continue }
-          titles[title.id] = DeletedTitle(title, seriesID: try row.optional("series_id"))
-        }
-        return true
+    try await store.session.scan(select, pageRows: 200, spawner: world.spawner) { rows in
+      for row in rows {
+        guard let title = Title(stored: try row.required("title")) else { continue }
+        titles[title.id] = DeletedTitle(title, seriesID: try row.optional("series_id"))
       }
+      return true
     }
     return titles
   }
@@ -106,7 +104,6 @@ public final class TitleDeletions: Service {
   }
 
   private func delete(_ request: WebRequest) async throws -> TitleDeletion {
-    try FeatureGate.announcementsAndDeletions.require(for: "A deletion", at: store.featureLevel())
     var deletion = TitleDeletion()
     try await edits.perform(for: request) { transaction in
       let entry = try await entry(request, in: transaction.entry)
@@ -168,7 +165,6 @@ public final class TitleDeletions: Service {
   }
 
   private func archiveAndRemoveMedia(of title: Title, seriesID: String?) async throws {
-    try RequestContext.requireQuorum()
     // Viewing is recorded under an episode's own ID only if it has a licensor.
     if seriesID == nil || title.hasLicensor {
       var kept = Title(id: title.id, title: title.title.isEmpty ? title.id : title.title)
@@ -179,6 +175,5 @@ public final class TitleDeletions: Service {
         [.text(title.id), seriesID.map { .text($0) } ?? .unset, .text(kept.json.text)])
     }
     try await removeMedia(title.id)
-    try RequestContext.requireQuorum()
   }
 }
