@@ -264,8 +264,11 @@ struct CellReader {
       warn(Self.dayNumber)
       return .integer(milliseconds)
     }
-    // Seconds, or a spreadsheet's days, would lift an embargo.
-    if number > 0, number < 1e11 { throw Mismatch(message: expectation) }
+    if number > 0, number < 1e11 {
+      // Seconds, or a spreadsheet's days, would lift an embargo. But the API takes any integer, and an export has it.
+      guard word == nil, target.rank == 1 else { throw Mismatch(message: expectation) }
+      warn("As milliseconds, the time is before 1974, so the title is live at once.")
+    }
     return try wholeNumber(number, expectation)
   }
 
