@@ -236,7 +236,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Home",
     imports: ["Base", "Branding", "Codec", "HTTP", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    tests: ["Access", "Catalog", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",
     imports: ["Base", "Branding", "CLocale", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World"],
@@ -303,7 +303,9 @@ let modules: [Module] = [
     tests: ["Encoding"]),
   Module(
     "Sources/Importers/CatalogFiles",
-    imports: ["Base", "Catalog", "Codec", "Data", "ICU", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
+    imports: [
+      "Base", "CISOCodes", "Catalog", "Codec", "Data", "ICU", "Records", "Text", "Titles", "Viewers", "Web", "World",
+    ]),
   Module("Sources/Importers/CustomerFiles", imports: ["Accounts", "Base", "Records", "Text", "Web", "World"]),
   Module(
     "Sources/Platform",
@@ -354,7 +356,8 @@ let modules: [Module] = [
     system: ["Glibc", "Synchronization"]),
   Module(
     "Sources/Commands/Connect",
-    imports: ["Base", "CLI", "Crypto", "Frames", "HTTP", "LocalSystem", "Loop", "Titles", "Web", "World"]),
+    imports: ["Base", "CLI", "Crypto", "Frames", "HTTP", "LocalSystem", "Loop", "Web", "World"],
+    tests: ["Access", "Data", "Sessions"]),
   Module(
     "Sources/Commands/Configure",
     imports: [
@@ -393,7 +396,8 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Publish",
     imports: [
-      "Accounts", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect", "Crypto", "Delivery",
+      "Accounts", "Artwork", "Playback", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect",
+      "Crypto", "Delivery",
       "Encoding", "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Node",
       "Platform", "Records", "Shots", "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
     ], system: ["Glibc"], tests: nil),

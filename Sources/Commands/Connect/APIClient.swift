@@ -3,7 +3,6 @@
 import Base
 import CLI
 import LocalSystem
-import Titles
 import Web
 import World
 
@@ -36,28 +35,7 @@ public struct APIClient {
 
   public func url(_ path: String) -> String { connection.url(path) }
 
-  public func headers(_ world: World, type: String? = nil) -> [FetchHeader] {
-    identity.headers(scope: scope, world) + (type.map { [FetchHeader("Content-Type", $0)] } ?? [])
-  }
-
-  public func get(_ path: String, _ what: String, world: World) async throws -> JSON {
-    try await send(FetchRequest(.get, url(path), headers: headers(world)), what, world: world)
-  }
-
-  /// All published titles, page by page, in the order of their ids.
-  public func titles(world: World) async throws -> [APIVerbatim<EncodedTitle>] {
-    var titles: [APIVerbatim<EncodedTitle>] = []
-    var last: String?
-    while true {
-      let path = "/api/v1/videos" + (last.map { "?after=\($0)" } ?? "")
-      let answer = try await get(path, "the titles", world: world)
-      let page = APIList<EncodedTitle>.verbatimItems(of: answer)
-      if page.isEmpty { break }
-      titles += page
-      last = page.last?.value.videoID
-    }
-    return titles.map { (id: $0.value.videoID, title: $0) }.sorted { $0.id < $1.id }.map(\.title)
-  }
+  public func headers(_ world: World) -> [FetchHeader] { identity.headers(scope: scope, world) }
 
   /// - Parameter what: what a person is told that the node refused.
   public func send(
@@ -92,7 +70,7 @@ public struct APIClient {
 
   /// The same for a request that does no harm twice: it is sent again while its node is away or busy.
   /// - Parameter lasting: a problem that waiting would not solve.
-  public func sendRetrying(
+  func sendRetrying(
     _ request: FetchRequest, _ what: String, world: World, except lasting: String? = nil,
     progress: ((FetchProgress) -> Void)? = nil
   ) async throws -> JSON {

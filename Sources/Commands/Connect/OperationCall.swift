@@ -22,6 +22,9 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
   public var body: FetchBody
   public var headers: [FetchHeader] = []
   public var timeout: Duration?
+  /// For a transfer of any length: it fails only after so long without progress.
+  public var idleTimeout: Duration?
+  public var maxResponseBytes: Int64?
   /// Sends it again, with an Idempotency-Key, until a node can say what became of it.
   public var isOnce = false
 
@@ -40,6 +43,15 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
     return call
   }
 
+  /// The same call with a body that is not its `Input`, such as a file.
+  /// - Parameter type: nil for JSON.
+  public func with(_ body: FetchBody, type: String? = nil) -> Self {
+    var call = self
+    call.body = body
+    if let type { call.headers.append(FetchHeader("Content-Type", type)) }
+    return call
+  }
+
   public func request(from client: APIClient, world: World) -> FetchRequest {
     guard let method = FetchMethod(rawValue: operation.method.rawValue) else {
       preconditionFailure("\(operation.name) has a method that no client sends")
@@ -47,7 +59,15 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
     var request = FetchRequest(method, client.url(target), headers: client.headers(world) + headers, body: body)
     if Input.self != NoContent.self { request.headers.append(FetchHeader("Content-Type", "application/json")) }
     if isOnce { request.headers.append(FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")) }
-    if let timeout { request.allow(timeout) }
+    if let timeout {
+      request.timeout = timeout
+      request.idleTimeout = timeout
+    }
+    if let idleTimeout {
+      request.timeout = nil
+      request.idleTimeout = idleTimeout
+    }
+    request.maxBodyBytes = maxResponseBytes ?? request.maxBodyBytes
     return request
   }
 
@@ -69,7 +89,19 @@ public struct OperationCall<Input: APIObject, Output: APIResponse> {
     return Answer(value: value, json: json)
   }
 
-  /// The same on a loop of its own, to the node that the connection options name.
+  /// For a call that does no harm twice: it is sent again while its node is down or busy. A 204 gives a blank.
+  /// - Parameter lasting: a problem that waiting would not solve.
+  @discardableResult
+  public func sendRetrying(
+    _ what: String, through client: APIClient, world: World, except lasting: String? = nil,
+    progress: ((FetchProgress) -> Void)? = nil
+  ) async throws -> Answer where Output: APIObject {
+    let json = try await client.sendRetrying(
+      request(from: client, world: world), what, world: world, except: lasting, progress: progress)
+    return Answer(value: Output(response: json), json: json)
+  }
+
+  /// Sends it on a loop of its own, to the node that the connection options name.
   @discardableResult
   public func send(_ what: String, _ arguments: Arguments) throws -> Answer {
     let client = try APIClient(arguments, for: operation)

@@ -17,7 +17,7 @@ extension Command {
   public static var deliveryCommands: [Command] {
     [
       FleetService.deliveryStatus.command("the status") {
-        let (status, json) = try fleet($0, "the status")
+        let (status, json) = try fleet($0)
         return CommandResult(json, DeliveryText.status(status))
       },
       FleetService.planDelivery.command(
@@ -83,14 +83,14 @@ extension Command {
   private static func followDelivery(
     _ arguments: Arguments, progress: @escaping (DeliveryStatus, _ waited: Duration) throws -> String?
   ) throws -> DeliveryStatus {
-    let call = FleetService.deliveryStatus.call()
+    var call = FleetService.deliveryStatus.call()
+    call.maxResponseBytes = maxFleetBytes
     let client = try APIClient(arguments, for: call.operation)
     defer { showProgress("") }
     return try RealLoop.run { world in
       let began = world.clock.now
       return try await Poller(world, every: .milliseconds(500)).wait {
-        let request = call.fleetRequest(from: client, world)
-        let status = DeliveryStatus(response: try await client.sendRetrying(request, "the status", world: world))
+        let status = try await call.sendRetrying("the status", through: client, world: world).value
         guard let text = try progress(status, world.clock.now - began) else { return status }
         showProgress(text)
         try await world.spawner.sleep(.milliseconds(status.edges.count))

@@ -38,7 +38,7 @@ extension Command {
         FleetService.updateEdge.declaration.command, "Changes an edge's registration.", positions: ["NAME"],
         options: recordOptions(areRequired: false), notes: "An option that is left out keeps its value.", updateEdge),
       FleetService.listEdges.command("the edges") {
-        let (list, json) = try fleet($0, "the edges")
+        let (list, json) = try fleet($0)
         return CommandResult(json, DeliveryText.registry(list.items))
       },
       FleetService.drainEdge.command(
@@ -51,15 +51,19 @@ extension Command {
     ]
   }
 
+  /// 4,096 edges with 1,000 prefixes each make a long answer.
+  static let maxFleetBytes: Int64 = 256 << 20
+
   /// Asks for a list of all edges, or of those in `--region`.
-  static func fleet<Output>(_ given: OperationArguments<NoContent, Output>, _ what: String) throws -> (Output, JSON)
-  where Output: APIObject {
-    let client = try APIClient(given.arguments, for: given.call.operation)
-    let json = try RealLoop.run { try await client.send(given.call.fleetRequest(from: client, $0), what, world: $0) }
+  static func fleet<Output>(_ given: OperationArguments<NoContent, Output>) throws -> (Output, JSON) {
+    var given = given
+    given.call.maxResponseBytes = maxFleetBytes
+    let answer = try given.send()
+    let json = answer.json
     if let region = given.arguments.text("--region"), json["edges"]?.array?.isEmpty == true {
       throw CommandFailure("region \(region) has no edges; marquee edge list shows the regions", status: 2)
     }
-    return (Output(response: json), json)
+    return (answer.value, json)
   }
 
   private static func recordOptions(areRequired: Bool) -> [OptionRule] {
@@ -131,15 +135,6 @@ extension Command {
   {
     try given.send()
     return CommandResult(outcome, given[0], "\(outcome): \(given[0])")
-  }
-}
-
-extension OperationCall {
-  /// 4,096 edges with 1,000 prefixes each make a long answer.
-  func fleetRequest(from client: APIClient, _ world: World) -> FetchRequest {
-    var request = request(from: client, world: world)
-    request.maxBodyBytes = 256 << 20
-    return request
   }
 }
 

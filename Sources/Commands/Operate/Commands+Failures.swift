@@ -1,5 +1,6 @@
 // `marquee failures`: finds failed requests on all nodes.
 
+import Accounts
 import Base
 import CLI
 import Connect
@@ -38,8 +39,7 @@ extension Command {
   }
 
   static func accountID(email: String, _ arguments: Arguments) throws -> String {
-    let account = try operate(.get, "/accounts/\(inPath(email))/id", arguments, "the account", scope: "support")
-    return account["user_id"]?.string ?? ""
+    try AccountService.accountID.call(email).send("the account", arguments).value.userID.description
   }
 }
 

@@ -91,7 +91,7 @@ extension Command {
     }
     var result = try show(arguments) { grouping.map($0.status(by:)) ?? $0.status }
     // The services' routes wait for their tables, and the ring must be shown meanwhile.
-    guard let json = try? read(BackupStatus.path, arguments, { $0 }) else { return result }
+    guard let json = try? BackupService.showStatus.call().read(arguments).json else { return result }
     let text = BackupStatus(response: json).text
     guard !text.isEmpty else { return result }
     result.json = result.json.adding([JSON.Member("backup", json)])
@@ -120,7 +120,8 @@ extension Command {
   }
 
   private static func canary(_ arguments: Arguments) throws -> CommandResult {
-    let report = try read("/canary", arguments, missing: "has no canary: set canary: true in its configuration") { $0 }
+    let report = try CanaryService.showReport.call()
+      .read(arguments, missing: "has no canary: set canary: true in its configuration").json
     let canary = CanaryReport(response: report)
     let probes = canary.probes
     let rows = probes.map { [$0.name, "\($0.count)", "\($0.failures)", "\($0.budgetLeft)", $0.state] }

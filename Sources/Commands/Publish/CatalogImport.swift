@@ -85,14 +85,9 @@ final class CatalogImport {
   /// A batch is sent again if its node dies, which is safe because a line sets the same values again.
   private func sendBatch() throws {
     guard let client, !batch.isEmpty else { return }
-    var call = CatalogService.importTitles.call(query: ["replace": replaces ? "true" : nil])
-    call.headers = [FetchHeader("Content-Type", "application/x-ndjson")]
-    call.body = .bytes(batch)
-    call.timeout = .seconds(120)
-    let report = try RealLoop.run { [call] world in
-      let request = call.request(from: client, world: world)
-      return ImportReport(response: try await client.sendRetrying(request, "the titles", world: world))
-    }
+    let call = CatalogService.importTitles.call(query: ["replace": replaces ? "true" : nil])
+      .with(.bytes(batch), type: "application/x-ndjson").allowing(.seconds(120))
+    let report = try RealLoop.run { try await call.sendRetrying("the titles", through: client, world: $0).value }
     importedCount += report.importedCount
     for problem in report.problems {
       let index = problem.line - 1

@@ -101,9 +101,8 @@ extension Command {
     let read = CatalogService.catalogTitle.call(arguments.words[0], query: ["version": arguments.words[1]])
     let old = try read.send("the title", arguments).json.members ?? []
     let kept = old.filter { !["state", "live_from_ms", "is_announced", "episode_of"].contains($0.key) }
-    var write = CatalogService.putTitle.call(arguments.words[0])
-    write.body = .bytes(JSON.object(kept).utf8)
-    try write.send("the title", arguments)
+    try CatalogService.putTitle.call(arguments.words[0]).with(.bytes(JSON.object(kept).utf8))
+      .send("the title", arguments)
     return changed(arguments, outcome: "restored")
   }
 
@@ -152,8 +151,8 @@ extension Command {
     try RealLoop.run { world in
       var cursor: String?
       repeat {
-        let request = CatalogService.exportTitles.call(query: ["cursor": cursor]).request(from: client, world: world)
-        let page = ExportPage(response: try await client.sendRetrying(request, "the titles", world: world))
+        let call = CatalogService.exportTitles.call(query: ["cursor": cursor])
+        let page = try await call.sendRetrying("the titles", through: client, world: world).value
         take(page.titles.map(\.apiJSON))
         cursor = page.nextCursor
       } while cursor != nil
@@ -195,21 +194,6 @@ extension Command {
     (texts + lists + numbers).map { OptionRule(name: $0.0, value: $0.2, help: $0.3) }
   }
 
-  private static func path(_ arguments: Arguments) -> String { "/api/v1/catalog/\(inPath(arguments.words[0]))" }
-
-  static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil, at rest: String = "")
-    throws -> JSON
-  {
-    let client = try APIClient(arguments)
-    return try RealLoop.run { world in
-      let request = FetchRequest(
-        method, client.url(path(arguments) + rest),
-        headers: client.headers(world, type: "application/json"),
-        body: body.map { .bytes($0.utf8) } ?? .none)
-      return try await client.send(request, "the title", world: world)
-    }
-  }
-
   /// - Parameter members: in the place of those that are there.
   private static func edit(_ arguments: Arguments, adding members: [JSON.Member]) throws -> CommandResult {
     var changes = members
@@ -237,9 +221,7 @@ extension Command {
     {
       Console.error("warning: \(warning)\n")
     }
-    var patch = CatalogService.patchTitle.call(id)
-    patch.body = .bytes(JSON.object(changes).utf8)
-    try patch.send("the title", arguments)
+    try CatalogService.patchTitle.call(id).with(.bytes(JSON.object(changes).utf8)).send("the title", arguments)
     return changed(arguments, outcome: isNew ? "added" : "changed")
   }
 }

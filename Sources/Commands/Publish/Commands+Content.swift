@@ -3,6 +3,7 @@
 import Base
 import CLI
 import Connect
+import Delivery
 import Encoding
 import LocalSystem
 import Media
@@ -83,7 +84,7 @@ extension Command {
         options: [OptionRule(name: "--output", value: "FILE", help: "Saves the HTML report to this file.")], report),
       .remote(["titles"], "Lists the playable titles.") { arguments in
         let client = try APIClient(arguments)
-        let titles = try RealLoop.run { try await client.titles(world: $0) }
+        let titles = try client.publishedTitles()
         return CommandResult(.object(["titles": titles.apiJSON]), ContentText.titles(titles))
       },
     ] + jobCommands + trackCommands + [ConvertCommand.command, shotsCommand]
@@ -129,12 +130,7 @@ extension Command {
     guard let id = UUID(arguments.words[0]) else {
       throw UsageFailure(message: "UPLOAD must be the ID that marquee encode has printed")
     }
-    let client = try APIClient(arguments)
-    _ = try RealLoop.run { world in
-      let url = client.url("\(MediaPath.upload("\(id)").text)/bytes")
-      return try await client.send(
-        FetchRequest(.delete, url, headers: client.headers(world)), "the upload", world: world)
-    }
+    try DeliveryService.discardUpload.call("\(id)").send("the upload", arguments)
     return CommandResult(.object(["upload_id": .string("\(id)")]), lines: ["nothing is left of upload \(id)"])
   }
 

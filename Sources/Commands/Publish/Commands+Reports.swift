@@ -62,14 +62,10 @@ extension Command {
     return CommandResult(.null, lines: [csv.header] + report.rows.map(csv.line))
   }
 
-  private static let billingReport = Operation<NoContent, SubscriberReport>(
-    .get, "/billing/report", access: .operations, listener: .admin, name: "subscriberReport", summary: "",
-    query: [RouteField("from", .string), RouteField("to", .string)], answers: [])
-
   private static func subscriberReport(_ arguments: Arguments) throws -> CommandResult {
     let isCSV = try wantsCSV(arguments)
     let query = ["from": arguments.text("--from"), "to": arguments.text("--to")]
-    let answer = try finishedReport(billingReport.call(query: query), arguments)
+    let answer = try finishedReport(BillingService.subscriberReport.call(query: query), arguments)
     let report = answer.value
     return CommandResult(answer.json, isCSV ? report.csv.replacing("\r\n", with: "\n") : ReportText.subscribers(report))
   }

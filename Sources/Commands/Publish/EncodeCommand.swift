@@ -2,6 +2,7 @@
 
 import Base
 import CLI
+import Catalog
 import CatalogFiles
 import Connect
 import Encoding
@@ -133,12 +134,11 @@ struct EncodeCommand {
   /// The node leaves a draft alone that has video already, or viewers would see the old one during the encode.
   /// - Returns: whether viewers see the title, in words.
   private func finishPublishing(_ world: World) async throws -> String {
-    let path = "/api/v1/catalog/\(videoID)"
     let published = "published as \(videoID)"
     let entry: Title
     do {
-      let request = FetchRequest(.get, client.url(path), headers: client.headers(world))
-      entry = Title(response: try await client.sendRetrying(request, "the title", world: world))
+      let read = CatalogService.catalogTitle.call(videoID)
+      entry = try await read.sendRetrying("the title", through: client, world: world).value
     } catch let failure as CommandFailure where failure.problem == "no-title" || wishes.publishes != true {
       return published
     }
@@ -147,10 +147,8 @@ struct EncodeCommand {
       let state = entry.state == .draft ? "a draft" : "withdrawn"
       return "\(videoID) is encoded, but it is \(state); show it to viewers with marquee title publish \(videoID)"
     }
-    let request = FetchRequest(
-      .patch, client.url(path), headers: client.headers(world, type: "application/json"),
-      body: .bytes(JSON.object(["state": "live"]).utf8))
-    _ = try await client.sendRetrying(request, "the title", world: world)
+    try await CatalogService.patchTitle.call(videoID).with(.bytes(JSON.object(["state": "live"]).utf8))
+      .sendRetrying("the title", through: client, world: world)
     return published
   }
 

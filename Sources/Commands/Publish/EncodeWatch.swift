@@ -17,12 +17,11 @@ struct EncodeWatch {
   let world: World
   var status = StatusLine()
 
-  /// For a call that does no harm twice: it is sent again while its node is down or busy.
   @discardableResult
   func sendRetrying<Output: APIObject>(_ call: OperationCall<some APIObject, Output>, _ what: String) async throws
     -> Output
   {
-    Output(response: try await client.sendRetrying(call.request(from: client, world: world), what, world: world))
+    try await call.sendRetrying(what, through: client, world: world).value
   }
 
   /// - Parameter path: names the source in messages.

@@ -1,11 +1,13 @@
 // `marquee import --jellyfin DIR`. It keeps no state of its own: it asks the cluster what is there and sends the rest,
 // so it goes on wherever it was ended. A film's upload is named after its files, and so its job is known again.
 
+import Artwork
 import Base
 import CLI
 import Catalog
 import Connect
 import Crypto
+import Delivery
 import Encoding
 import LocalSystem
 import Media
@@ -133,9 +135,9 @@ final class LibraryImport {
     if addsDrafts, known == nil { merged = merged.adding([JSON.Member("state", "draft")]) }
     if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
       let condition = known.map { FetchHeader("If-Match", "\"\(Title.version($0.text))\"") }
-      try await send(
-        .put, "/api/v1/catalog/\(title.id)", "the title", body: .bytes(merged.utf8),
-        headers: [condition ?? FetchHeader("If-None-Match", "*")])
+      var put = CatalogService.putTitle.call(title.id).with(.bytes(merged.utf8))
+      put.headers = [condition ?? FetchHeader("If-None-Match", "*")]
+      try await send(put, "the title")
     }
     return (title, Title(response: merged).title)
   }
@@ -150,7 +152,7 @@ final class LibraryImport {
       ]).adding(ratings[episode.id] ?? [])
     }
     if isListed, !ratings.isEmpty {
-      let answer = try await send(.get, "/api/v1/catalog/\(series.id)/episodes", "the episodes") ?? .null
+      let answer = try await send(EpisodeRoutes.listEpisodes.call(series.id), "the episodes") ?? .null
       for release in APIList<EpisodeRelease>(response: answer).items where release.status != .deleted {
         guard let own = ratings[release.episode.id], replaces || release.rating == nil else { continue }
         lines.append(JSON.object(["video_id": .string(release.episode.id)]).adding(own))
@@ -158,12 +160,13 @@ final class LibraryImport {
     }
     guard !lines.isEmpty else { return }
     let body = FetchBody.bytes(lines.flatMap { $0.utf8 + [0x0A] })
-    let answer = try await send(.post, "/api/v1/catalog/import", "the episodes", body: body) ?? .null
+    let call = CatalogService.importTitles.call().with(body, type: "application/x-ndjson")
+    let answer = try await send(call, "the episodes") ?? .null
     if let problem = ImportReport(response: answer).problems.first { throw RefusedEpisode(why: problem.why) }
   }
 
   private func stored(_ id: String) async throws -> JSON? {
-    try await send(.get, "/api/v1/catalog/\(id)", "the title", passing: "no-title")
+    try await send(CatalogService.catalogTitle.call(id), "the title", passing: "no-title")
   }
 
   private func addMedia(of title: LibraryTitle, named titleName: String) async throws {
@@ -183,10 +186,9 @@ final class LibraryImport {
 
   private func put(_ file: String, as kind: String, of id: String) async throws {
     try await reporting(file) {
-      let answer = try await send(
-        .put, "/api/v1/catalog/\(id)/artwork/\(kind)", "the image", body: body(file),
-        headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
-      if answer != nil { counts.pictures += 1 }
+      var put = ArtworkService.putArtwork.call(id, kind).with(try body(file), type: "application/octet-stream")
+      if !replaces { put.headers.append(FetchHeader("If-None-Match", "*")) }
+      if try await send(put, "the image", passing: "precondition") != nil { counts.pictures += 1 }
     }
   }
 
@@ -242,7 +244,8 @@ final class LibraryImport {
     var mayGetRoom = true
     while true {
       do {
-        try await send(.put, MediaPath.upload(id).text, "the upload", body: body(file), passing: "upload-there") {
+        let put = DeliveryService.upload().call(id).with(try body(file), type: "application/octet-stream")
+        try await send(put, "the upload", passing: "upload-there") {
           guard $0.sentTotalBytes > 0 else { return }
           self.status.show("  uploading \(video)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
         }
@@ -280,15 +283,13 @@ final class LibraryImport {
   /// - Parameter problem: one that is expected; the answer is nil then.
   @discardableResult
   private func send(
-    _ method: FetchMethod, _ path: String, _ what: String, body: FetchBody = .none, headers: [FetchHeader] = [],
-    passing problem: String? = nil, progress: ((FetchProgress) -> Void)? = nil
+    _ call: OperationCall<some APIObject, some APIObject>, _ what: String, passing problem: String? = nil,
+    progress: ((FetchProgress) -> Void)? = nil
   ) async throws -> JSON? {
-    let type = if case .file = body { "application/octet-stream" } else { "application/json" }
-    let request = FetchRequest(
-      method, client.url(path), headers: client.headers(world, type: type) + headers, body: body,
-      timeout: nil)
+    var call = call
+    call.idleTimeout = .seconds(30)
     do {
-      return try await client.sendRetrying(request, what, world: world, progress: progress)
+      return try await call.sendRetrying(what, through: client, world: world, progress: progress).json
     } catch let failure as CommandFailure where problem != nil && failure.problem == problem {
       return nil
     }

@@ -8,6 +8,7 @@ import Crypto
 import Delivery
 import LocalSystem
 import Media
+import Web
 import World
 
 struct SourceUpload {
@@ -40,9 +41,10 @@ struct SourceUpload {
     let ends = try Files.piece(path, at: 0, maxBytes: Self.sampleBytes) + Files.tail(path, maxBytes: Self.sampleBytes)
     let digest = SHA256.digest(Array("\(purpose) \(version)".utf8) + ends)
     id = UUID(bytes: Array(digest.prefix(16))) ?? world.entropy.uuid()
-    let question = request(.get, "bytes?size_bytes=\(version.sizeBytes)")
-    let answer = try await client.sendRetrying(question, "the upload", world: world, except: "disk-full")
-    start = Int(min(max(0, UploadOffset(response: answer).offset), version.sizeBytes))
+    var question = DeliveryService.uploadOffset.call("\(id)", query: ["size_bytes": "\(version.sizeBytes)"])
+    question.idleTimeout = Self.patience
+    let answer = try await question.sendRetrying("the upload", through: client, world: world, except: "disk-full")
+    start = Int(min(max(0, answer.value.offset), version.sizeBytes))
   }
 
   /// - Returns: the ID of the completed upload.
@@ -62,10 +64,13 @@ struct SourceUpload {
       status.show(
         isSent ? "hashing what has arrived" : "uploading \(sizeText) to \(client.node)", percent: offset * 100 / size)
       hash.update(part)
-      if !isSent { try await put("bytes?offset=\(offset)", part, type: "application/octet-stream") }
+      if !isSent {
+        let call = DeliveryService.uploadBytes().call("\(id)", query: ["offset": "\(offset)"])
+        try await put(call.with(.bytes(part), type: "application/octet-stream"))
+      }
       offset += part.count
     }
-    try await put("checksum", UploadChecksum(sha256: Hex.encode(hash.finish())).json.utf8, type: "application/json")
+    try await put(DeliveryService.endUpload.call("\(id)", input: UploadChecksum(sha256: Hex.encode(hash.finish()))))
     status.say("uploaded to \(client.node)")
     return id
   }
@@ -76,18 +81,11 @@ struct SourceUpload {
       status: APIClient.finalStatus)
   }
 
-  private func request(_ method: FetchMethod, _ part: String, body: FetchBody = .none, type: String? = nil)
-    -> FetchRequest
-  {
-    FetchRequest(
-      method, client.url("\(MediaPath.upload("\(id)").text)/\(part)"), headers: client.headers(world, type: type),
-      body: body, timeout: nil, idleTimeout: Self.patience)
-  }
-
-  private func put(_ part: String, _ bytes: [UInt8], type: String) async throws {
+  private func put(_ call: OperationCall<some APIObject, some APIObject>) async throws {
+    var call = call
+    call.idleTimeout = Self.patience
     do {
-      _ = try await client.sendRetrying(
-        request(.put, part, body: .bytes(bytes), type: type), "the upload", world: world)
+      try await call.sendRetrying("the upload", through: client, world: world)
     } catch var failure as CommandFailure {
       switch failure.problem {
       case "overtaken": failure.message += "\n  another marquee encode is uploading the same file"

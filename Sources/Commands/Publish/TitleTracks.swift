@@ -5,6 +5,7 @@ import Connect
 import Encoding
 import LocalSystem
 import Media
+import Playback
 import Titles
 import Web
 import World
@@ -19,7 +20,7 @@ struct TitleTracks {
   private var world: World { watch.world }
 
   func encoding() async throws -> JSON {
-    try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
+    try await PlaybackService.showEncoding.call(videoID).send("the title", through: client, world: world).json
   }
 
   /// - Parameter isForNextEncode: they may belong to another cut than the published one.
@@ -31,10 +32,8 @@ struct TitleTracks {
 
   func upload(_ path: String, as track: SubtitleTrack, isForNextEncode: Bool) -> OperationCall<NoContent, NoContent> {
     let query = ["publish": isForNextEncode ? SubtitleFiles.nextEncode : nil]
-    var call = SubtitleFiles.upload.call(videoID, track.name, query: query)
-    call.body = .file(absolutePath: path)
-    call.headers = [FetchHeader("Content-Type", "application/octet-stream")]
-    return call
+    return SubtitleFiles.upload.call(videoID, track.name, query: query)
+      .with(.file(absolutePath: path), type: "application/octet-stream")
   }
 
   /// - Returns: its job's ID.

@@ -97,7 +97,7 @@ enum UpgradePreview {
     var titles: [Title] = []
     try Command.readCatalog(arguments) { titles += $0.map(Title.init(response:)) }
     let client = try APIClient(arguments)
-    let encoded = try RealLoop.run { try await client.titles(world: $0).map(\.value.videoID) }
+    let encoded = try client.publishedTitles().map(\.value.videoID)
     // An encode without a catalogue entry plays as a film without a rating.
     titles += Set(encoded).subtracting(titles.map(\.id)).map { Title(id: $0, title: "") }
     var parts = Set(titles.flatMap { $0.episodes.map(\.id) })

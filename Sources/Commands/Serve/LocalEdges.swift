@@ -37,7 +37,7 @@ struct LocalEdges {
     let missing = (0..<count).map { $0 + 1 }.filter { !numbers.contains($0) }
     guard !missing.isEmpty else { return }
     let nodes = try layout.nodes.map { try ConfigurationReader.load(layout.configuration($0)) }
-    _ = try ask(.post, NodeOperations.upgradeSchema.call().target, "the schema")
+    _ = try ask(NodeOperations.upgradeSchema.call(), "the schema")
     for edge in missing {
       var record = EdgeRecord.blank
       record.name = Self.name(edge)
@@ -45,7 +45,7 @@ struct LocalEdges {
       record.site = edge % 2 == 1 ? "site-a" : "site-b"
       record.capacityBytes = Self.capacityBytes
       record.fill.window = "always"
-      let added = AddedEdge(response: try ask(.post, "/edges", "the edge", body: .bytes(record.json.utf8)))
+      let added = try ask(FleetService.addEdge.call(input: record), "the edge")
       var file = ConfigurationFile()
       file.edge.settings.name = record.name
       file.edge.settings.nodes = nodes.map { "http://\($0.listen.http)" }
@@ -82,20 +82,16 @@ struct LocalEdges {
   private func firstMissing(of edges: [Int], since time: Int64, _ client: APIClient, _ world: World) async throws
     -> Int?
   {
-    let request = FetchRequest(.get, client.url("/edges"), headers: client.headers(world))
-    let listed = APIList<EdgeStatus>(response: try await client.sendRetrying(request, "the edges", world: world)).items
+    let listed = try await FleetService.listEdges.call().sendRetrying("the edges", through: client, world: world)
     return edges.first { edge in
-      guard let status = listed.first(where: { $0.record.name == Self.name(edge) }) else { return false }
+      guard let status = listed.value.items.first(where: { $0.record.name == Self.name(edge) }) else { return false }
       return (status.reportMilliseconds ?? 0) < time || status.report?.trouble == EdgeReport.notCheckedIn
     }
   }
 
-  private func ask(_ method: FetchMethod, _ path: String, _ what: String, body: FetchBody = .none) throws -> JSON {
+  private func ask<Output: APIObject>(_ call: OperationCall<some APIObject, Output>, _ what: String) throws -> Output {
     guard let client = try clients().first else { throw CommandFailure("no node is running") }
-    return try RealLoop.run { world in
-      let request = FetchRequest(method, client.url(path), headers: client.headers(world), body: body)
-      return try await client.sendRetrying(request, what, world: world)
-    }
+    return try RealLoop.run { try await call.sendRetrying(what, through: client, world: $0).value }
   }
 
   private func clients() throws -> [APIClient] {

@@ -20,8 +20,8 @@ extension Command {
         ["account", "why"], "Lists an account's playback requests and why any were denied.", positions: ["EMAIL"]
       ) { arguments in
         let userID = try AccountService.account.call(arguments.words[0]).send("the account", arguments).value.userID
-        let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
-        return CommandResult(decisions, AccountText.decisions(APIList(response: decisions).items))
+        let decisions = try PlaybackService.listDecisions.call("\(userID)").send("the account", arguments)
+        return CommandResult(decisions.json, AccountText.decisions(decisions.value.items))
       },
       AccountService.setPlan.command(
         "the account",

@@ -82,10 +82,8 @@ private struct Customer {
   init(_ arguments: Arguments) throws {
     self.arguments = arguments
     let name = arguments.words[0]
-    let found =
-      UUID(name) != nil
-      ? nil : try Command.operate(.get, "/accounts/\(Command.inPath(name))", arguments, "the account", scope: "support")
-    id = found.map { CustomerAccount(response: $0).userID.description } ?? name
+    id =
+      UUID(name) != nil ? name : "\(try AccountService.account.call(name).send("the account", arguments).value.userID)"
   }
 
   // MARK: Reading

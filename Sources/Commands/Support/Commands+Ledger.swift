@@ -62,7 +62,7 @@ extension Command {
   ) throws -> Value {
     let settings = try ConnectionSettings(arguments)
     var connection = try settings.connection(to: .cql)
-    if let store = (try? read(StoreReport.path, arguments) { StoreReport(response: $0) })?.liveEndpoint {
+    if let store = try? AdminRoutes.store.call().read(arguments).value.liveEndpoint {
       Console.error("reading the external store at \(store)\n")
       connection.endpoint = store
     }

@@ -58,9 +58,6 @@ final class CustomerImportCommand {
   }
 
   private func send(_ customers: [ImportedCustomer]) throws -> CustomerImportReport {
-    var call = call
-    call.headers = [FetchHeader("Content-Type", "application/x-ndjson")]
-    call.timeout = .seconds(120)
     let status = StatusLine()
     defer { status.finish() }
     var total = CustomerImportReport.blank
@@ -68,12 +65,13 @@ final class CustomerImportCommand {
     let size = asksStripe ? ImportedCustomer.maxStripeBatch : ImportedCustomer.maxBatch
     for start in stride(from: 0, to: customers.count, by: size) {
       if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / customers.count) }
-      call.body = .bytes(customers[start...].prefix(size).flatMap { $0.json.utf8 + [0x0A] })
+      let lines = FetchBody.bytes(customers[start...].prefix(size).flatMap { $0.json.utf8 + [0x0A] })
+      let call = call.with(lines, type: "application/x-ndjson").allowing(.seconds(120))
       do {
-        let answer = try RealLoop.run { [client, call] world in
-          try await client.sendRetrying(call.request(from: client, world: world), "the customers", world: world)
+        let answer = try RealLoop.run { [client] world in
+          try await call.sendRetrying("the customers", through: client, world: world).value
         }
-        total.add(CustomerImportReport(response: answer))
+        total.add(answer)
       } catch let error where start > 0 && !isDryRun {
         status.say("stopped after \(start) rows; it is safe to run the import again")
         throw error

@@ -6,7 +6,6 @@ import CLI
 import Web
 
 struct BackupReport: JobReport {
-  static let path = BackupService.startJob.declaration.pattern
   static let start = BackupService.startJob
   static let poll = BackupService.showJob
   static let noun = "backup job"

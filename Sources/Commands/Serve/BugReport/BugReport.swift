@@ -100,7 +100,7 @@ struct BugReport {
     let folder = file.absolute(file.edge.cacheDirectory, in: Files.folder(of: path))
     addFiles(of: "the edge", in: folder, logName: "edge.log", unit: "marquee-edge")
     add("Metrics of the edge") { [path] in
-      let url = "http://\(try EdgeConfiguration(path: path).admin)/metrics"
+      let url = "http://\(try EdgeConfiguration(path: path).admin)" + NodeOperations.metrics.call().target
       let response = try RealLoop.run { try await $0.fetch.send(FetchRequest(.get, url, timeout: .seconds(5))) }
       return Self.samples(in: response.body)
     }
