@@ -11,7 +11,6 @@ final class HostDirectory: EncodingDirectory {
   init(_ host: any ServiceHost) { self.host = host }
 
   var replicationFactor: Int { host.replicationFactor }
-  var featureLevel: FeatureLevel { host.featureLevel }
   var isRestoring: Bool { host.isRestoring }
   var isClockWrong: Bool { host.liveAddress(of: host.hostID) == nil }
 

@@ -169,7 +169,7 @@ final class Assembly {
   }()
 
   private lazy var grace = OutageGrace(seconds: host.settings[PlaybackSettings.self].outageGraceSeconds) { [host] in
-    host.featureLevel.allows(.outageGrace) ? host.outageAge : nil
+    host.outageAge
   }
 
   private lazy var staff = StaffDirectory(
@@ -204,7 +204,7 @@ final class Assembly {
     grace: grace, world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
     isEmailPaused: { [billing] in try await billing?.isEmailPaused() ?? false }, seller: billing?.seller,
     withholdsPlans: host.settings.withholdsPlans, logger: host.log,
-    services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
+    services: { [host] in host.services },
     featureLevel: { [host] in host.featureLevel }, profileSettings: host.settings[ProfileSettings.self])
 
   fileprivate lazy var staffService = StaffService(
@@ -241,7 +241,7 @@ final class Assembly {
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, shelf: shelf, converter: converter, world: world,
-    featureLevel: { [host] in host.featureLevel }, drawnPoster: catalog.drawnPoster)
+    drawnPoster: catalog.drawnPoster)
 
   // MARK: Discovery
 
@@ -349,9 +349,7 @@ final class Assembly {
   ) { [cdnOrigin, fleet] in cdnOrigin != nil || fleet.hasEdges }
 
   fileprivate func makeCDN() throws -> CDNService {
-    try CDNService(host.settings, delivery: delivery, machine: outside.machine, world: world, logger: host.log) {
-      [host] in host.featureLevel
-    }
+    try CDNService(host.settings, delivery: delivery, machine: outside.machine, world: world, logger: host.log)
   }
 
   // MARK: Operations

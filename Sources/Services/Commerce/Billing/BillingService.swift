@@ -47,7 +47,7 @@ public final class BillingService: Service {
           $0, secret: events.secret, fetch: events.fetch, clock: clock, notifiesCustomers: options.post == nil)
       }
     }
-    let bounces = EmailBounces(strong: strong, clock: clock, featureLevel: options.featureLevel)
+    let bounces = EmailBounces(strong: strong, clock: clock)
     let customer = options.post.map {
       [Subscriber.customer($0, links: links, bounces: bounces, restores: restores, world: world)]
     }

@@ -30,8 +30,6 @@ final class PlanSales: PlanSeller {
       "Use marquee billing grant or marquee billing change instead.")
   }
 
-  var supportsOwnPlans: Bool { true }
-
   func offers(in country: String) async throws -> PlanOffers? {
     try await store.prices.displayedBook().offers(in: country, atMilliseconds: clock.wallMilliseconds)
   }

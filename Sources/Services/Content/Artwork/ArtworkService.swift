@@ -44,7 +44,7 @@ public final class ArtworkService {
 
   public init(
     session: AvailableSession, shelf: Shelf, converter: Converter, world: World,
-    featureLevel _: (() -> FeatureLevel)? = nil, drawnPoster: @escaping DrawnPoster
+    drawnPoster: @escaping DrawnPoster
   ) {
     store = ArtworkStore(session: session)
     journal = EditJournal(

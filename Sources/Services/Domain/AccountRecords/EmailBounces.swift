@@ -29,7 +29,7 @@ public struct EmailBounces {
   private let strong: StrongSession
   private let clock: any Clock
 
-  public init(strong: StrongSession, clock: any Clock, featureLevel _: (() -> FeatureLevel)? = nil) {
+  public init(strong: StrongSession, clock: any Clock) {
     self.strong = strong
     self.clock = clock
   }

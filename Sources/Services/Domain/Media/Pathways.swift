@@ -50,8 +50,6 @@ public protocol EdgeDirectory: AnyObject {
   /// Those of the listed edges that serve now, the best first.
   /// - Parameter list: the value of `Pathway.parameter`.
   func edges(listedIn list: String) -> [Pathway]
-  /// False for an edge of an older release, which cannot serve a metered stream.
-  func checksStreams(_ edge: Pathway) -> Bool
   /// The origins of all edges that this client may be given.
   func origins(for client: String) -> [String]
 }

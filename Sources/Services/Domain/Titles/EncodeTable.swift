@@ -108,11 +108,6 @@ public enum EncodeTable {
       video_id, dash_path, hls_path, trick_play_path, holders, published_at, WRITETIME(published_at) AS held_at, \
       WRITETIME(dash_path) AS written_at, report
       """
-    /// For the table of an older release.
-    case filesWithoutReport = """
-      video_id, dash_path, hls_path, trick_play_path, holders, published_at, WRITETIME(published_at) AS held_at, \
-      WRITETIME(dash_path) AS written_at
-      """
   }
 
   public static let table = ServiceTable(

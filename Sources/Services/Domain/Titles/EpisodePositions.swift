@@ -62,7 +62,7 @@ public struct EpisodePositions {
   private let shelf: Shelf
   private let spawner: Spawner
 
-  public init(session: AvailableSession, shelf: Shelf, spawner: Spawner, featureLevel _: (() -> FeatureLevel)? = nil) {
+  public init(session: AvailableSession, shelf: Shelf, spawner: Spawner) {
     self.session = session
     self.shelf = shelf
     self.spawner = spawner

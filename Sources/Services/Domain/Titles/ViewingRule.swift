@@ -148,7 +148,7 @@ public final class ViewingRule {
   }
 
   private func needsBillingCountry(_ playback: ReportedPlayback, from address: String) -> Bool {
-    guard shelf.hasTerms, seller?.supportsOwnPlans == true else { return false }
+    guard shelf.hasTerms, seller != nil else { return false }
     let dependsOnCountry = [playback.titleID, playedID(of: playback)].contains {
       shelf[$0]?.restrictions.dependsOnCountry == true
     }

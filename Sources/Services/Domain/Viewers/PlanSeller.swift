@@ -30,10 +30,6 @@ public protocol PlanSeller: AnyObject {
   func prepare(_ imported: ImportedSubscription, for account: UUID) async throws -> PreparedImport
 }
 
-extension PlanSeller {
-  public var supportsOwnPlans: Bool { true }
-}
-
 public struct StampedPlan {
   /// Nil without a subscription.
   public var terms: PlanTerms?

@@ -33,6 +33,7 @@ public struct OperationDeclaration: Sendable {
   public let command: [String]
   public let query: [RouteField]
   let answers: [(status: Int, meaning: String)]
+  let whenSignedOut: Problem?
   let maxBodyBytes: UInt64
   let priority: Priority
   let body: RouteBody?
@@ -71,11 +72,12 @@ public struct Operation<Input: APIObject, Output: APIResponse>: DeclaredOperatio
     _ method: HTTPMethod, _ pattern: String, access: RouteAccess, listener: RouteListener = .api, name: String,
     summary: String, command: [String] = [], query: [RouteField] = [], answers: [(status: Int, meaning: String)],
     maxBodyBytes: UInt64 = UInt64(WebRequest.maxJSONBytes), priority: Priority = .starting, body: RouteBody? = nil,
-    result: RouteBody? = nil
+    result: RouteBody? = nil, whenSignedOut: Problem? = nil
   ) {
     declaration = OperationDeclaration(
       method: method, pattern: pattern, access: access, listener: listener, name: name, summary: summary,
-      command: command, query: query, answers: answers, maxBodyBytes: maxBodyBytes, priority: priority, body: body,
+      command: command, query: query, answers: answers, whenSignedOut: whenSignedOut, maxBodyBytes: maxBodyBytes,
+      priority: priority, body: body,
       result: result)
   }
 
@@ -88,7 +90,8 @@ public struct Operation<Input: APIObject, Output: APIResponse>: DeclaredOperatio
   {
     let one = declaration
     return Route(
-      one.method, one.pattern, access: access ?? one.access, listener: one.listener, maxBodyBytes: one.maxBodyBytes,
+      one.method, one.pattern, access: access ?? one.access, whenSignedOut: one.whenSignedOut, listener: one.listener,
+      maxBodyBytes: one.maxBodyBytes,
       priority: one.priority, operation: one.name, summary: one.summary,
       body: one.body ?? (Input.self == NoContent.self ? .none : .request(Input.self)), query: one.query,
       answers: one.answers, result: one.result ?? (Output.self == NoContent.self ? .none : .response(Output.self)),

@@ -127,9 +127,3 @@ extension StrongSession {
     try await settle(statement.text, statement.values)
   }
 }
-
-/// Nil if a table is missing, as one of this release can be during an upgrade.
-@discardableResult
-public func ifTableExists<Value>(_ body: () async throws -> Value?) async throws -> Value? {
-  do { return try await body() } catch let failure as QueryFailure where failure.saysSchemaIsMissing { return nil }
-}

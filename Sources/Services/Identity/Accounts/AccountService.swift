@@ -32,7 +32,7 @@ public final class AccountService: Service {
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     grace: OutageGrace, world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
     isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
-    logger: Logger, services: @escaping () -> [any Service], areUsersMigrating _: Any? = nil,
+    logger: Logger, services: @escaping () -> [any Service],
     featureLevel: @escaping () -> FeatureLevel, profileSettings: ProfileSettings = ProfileSettings()
   ) {
     let clock = world.clock

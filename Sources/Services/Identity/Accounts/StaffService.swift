@@ -114,11 +114,13 @@ extension StaffService: Service {
   public static let put = Operation<StaffChange, NoContent>(
     .put, "/staff/{name}", access: .operations, listener: .admin, name: "putStaff",
     summary: "Adds a member of staff, or gives one a new password and roles.", command: ["staff", "add"],
-    answers: [(204, "The member can sign in."), (409, "There are too many staff members.")])
+    answers: [(204, "The member can sign in."), (409, "There are too many staff members.")],
+    whenSignedOut: changed)
   public static let remove = Operation<NoContent, NoContent>(
     .delete, "/staff/{name}", access: .operations, listener: .admin, name: "removeStaff",
     summary: "Removes a staff member.", command: ["staff", "remove"],
-    answers: [(204, "The member's tokens have ended, and they cannot sign in."), (404, "No such member.")])
+    answers: [(204, "The member's tokens have ended, and they cannot sign in."), (404, "No such member.")],
+    whenSignedOut: changed)
   public static let resetTOTP = Operation<NoContent, NoContent>(
     .delete, "/staff/{name}/totp", access: .operations, listener: .admin, name: "resetStaffTOTP",
     summary: "Forgets a member's authenticator app.", command: ["staff", "reset-totp"],
@@ -133,9 +135,8 @@ extension StaffService: Service {
         let members = try await self.directory.members()
         return APIList(members.map { ListedStaffMember(name: $0.name, roles: $0.roles, hasTOTP: $0.totp.isEnrolled) })
       },
-      Self.put.perform { try await self.put($1, $0) }.answering(whenSignedOut: Self.changed),
-      Self.remove.perform { request, _ in try await self.directory.remove(self.member(in: request).name) }
-        .answering(whenSignedOut: Self.changed),
+      Self.put.perform { try await self.put($1, $0) },
+      Self.remove.perform { request, _ in try await self.directory.remove(self.member(in: request).name) },
       Self.resetTOTP.perform { request, _ in
         try await self.directory.setTOTP(TOTPState(), of: self.member(in: request), version: request.ids.id())
       },
@@ -155,13 +156,5 @@ extension StaffService {
       else { return }
       try await end(session: id)
     }
-  }
-}
-
-extension Route {
-  fileprivate func answering(whenSignedOut problem: Problem) -> Route {
-    Route(
-      method, pattern, access: access, whenSignedOut: problem, listener: listener, operation: operation,
-      summary: summary, body: body, answers: answers, handler: handler)
   }
 }

@@ -172,7 +172,6 @@ public struct BackupJobReport: APIObject {
 }
 
 public struct BackupStatus: APIObject {
-  public static let path = "/backup"
   public static var blank: BackupStatus { BackupStatus() }
 
   public var target: String?

@@ -198,8 +198,6 @@ extension FleetService: EdgeDirectory {
     return names
   }
 
-  public func checksStreams(_ edge: Pathway) -> Bool { true }
-
   public var hasEdges: Bool { !registry.edges.isEmpty }
 
   public func hasEdge(named name: String) -> Bool { registry.edges[name] != nil }

@@ -80,7 +80,7 @@ final class Inventory {
     if !isLoaded { titles = try await stored() }
     isLoaded = true
     var published: [String: [String]] = [:]
-    try await session.scan(EncodeTable.page(.filesWithoutReport), pageRows: 500, spawner: world.spawner) { rows in
+    try await session.scan(EncodeTable.page(.files), pageRows: 500, spawner: world.spawner) { rows in
       for row in rows {
         published[try row.videoID] = [try row.dashPath, try row.hlsPath, try row.trickPlayPath].compactMap(\.self)
       }

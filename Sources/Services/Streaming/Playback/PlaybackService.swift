@@ -37,7 +37,7 @@ public final class PlaybackService: Service {
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
-    let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner, featureLevel: featureLevel)
+    let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner)
     preferences = PreferenceStore(session: session, clock: world.clock)
     let grants = PlaybackGrants(
       session: session, shelf: shelf, titles: titles, positions: episodes, preferences: preferences, seller: seller,

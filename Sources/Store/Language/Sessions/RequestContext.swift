@@ -81,9 +81,6 @@ public final class RequestContext {
     self.priority = priority
   }
 
-  /// Whether something of what the running task has read or written so far was left to a single replica.
-  public static var hasLackedQuorum: Bool { if case .one? = current?.servedLevel { true } else { false } }
-
   /// Whether its remaining work can be dropped, because no client waits for the answer.
   public func isAbandoned(now: Instant) -> Bool { !hasBegunChange && (hasClientLeft || now >= (deadline ?? .never)) }
 

@@ -70,14 +70,6 @@ public final class StrongSession {
     session.runner.remember(try Rows(columns: [column], rows: [[.timestamp(milliseconds)]]), asResultOf: statement)
   }
 
-  /// The same as `readCommitted`, but nil while an upgrade has not added the table.
-  public func readCommittedIfCreated(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows? {
-    do throws(QueryFailure) { return try await readCommitted(statement) } catch {
-      guard error.saysSchemaIsMissing else { throw error }
-      return nil
-    }
-  }
-
   /// As `Session.skippingSync`.
   public var skippingSync: StrongSession { StrongSession(session: session.skippingSync) }
 

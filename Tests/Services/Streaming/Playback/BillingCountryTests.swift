@@ -15,7 +15,6 @@ import Web
 private final class OneCountrySeller: PlanSeller {
   let noPlan = Problem.inside("")
   let planIsBought = Problem.inside("")
-  let supportsOwnPlans = true
   private let country: String?
   private(set) var reads = 0
 

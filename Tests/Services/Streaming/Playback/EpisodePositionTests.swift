@@ -80,7 +80,7 @@ private final class NoOtherNodes: MediaDirectory {
   private func isPilotWatched(in id: String) throws -> Bool {
     let episodes = EpisodePositions(
       session: company.session, shelf: company.shelf, spawner: company.loop.world.spawner
-    ) { .newest }
+    )
     let series = try #require(company.shelf[id]?.card?.title)
     return try company.loop.run {
       let bookmark = try await company.session.read(ViewingTable.bookmark(of: id, profileID: Company.id(1)))

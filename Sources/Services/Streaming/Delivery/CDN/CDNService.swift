@@ -36,8 +36,7 @@ public final class CDNService: Service {
   private var sentBytes = 0
 
   public init(
-    _ settings: Settings, delivery: DeliveryService, machine: Machine, world: World, logger: Logger,
-    featureLevel _: (() -> FeatureLevel)? = nil
+    _ settings: Settings, delivery: DeliveryService, machine: Machine, world: World, logger: Logger
   ) throws {
     self.delivery = delivery
     self.world = world
