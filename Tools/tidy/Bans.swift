@@ -24,6 +24,8 @@ struct Ban {
 /// Where the nodes' own code stands.
 let nodeFolders = ["Sources/", "Cluster/Simulation/Simulator/", "Cluster/Simulation/TestWorld/"]
 let commandFolders = ["Sources/Commands/", "Sources/marquee/"]
+let serviceFolders = ["Sources/Services/", "Sources/Importers/", "Sources/Platform/", "Sources/UI/"]
+let migrationFolder = "Sources/Platform/Migrations/"
 let allFolders = ["Sources/", "Cluster/", "Tests/", "Tools/"]
 
 /// Rooms on the path of a CQL request: bytes, core, directives; nothing suspends there.
@@ -108,6 +110,15 @@ let houseBans: [Ban] = [
   Ban(
     name: "an existential on a hot path", patterns: [.existential],
     advice: "an existential allocates and hides the callee: use a generic or the type itself", folders: hotFiles),
+  Ban(
+    name: "tolerating a missing table", patterns: [.text("saysSchemaIsMissing"), .text("hasTable(")],
+    advice: "the node adds a service's tables before it starts the service", folders: serviceFolders,
+    // The 503 for a cluster without the schema, and the steps that look for an old release's tables.
+    allowed: ["Sources/Services/Framework/Web/Problem+Failures.swift", migrationFolder]),
+  Ban(
+    name: "the quorum flag", patterns: [.text("servedLevel"), .text("hasLackedQuorum")],
+    advice: "let the statement throw, or declare what goes on with one replica (OutagePolicy)", folders: serviceFolders,
+    allowed: ["Sources/Services/Framework/Web/Dispatcher.swift"]),  // the Consistency header
 ]
 
 /// What every request runs through.

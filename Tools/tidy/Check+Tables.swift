@@ -1,5 +1,6 @@
 // Each table of the services has one accessor: the file that declares it with `ServiceTable(...)`, and that file's
-// extensions (`Name+Part.swift` beside it). No other file of Sources may name the table in CQL.
+// extensions (`Name+Part.swift` beside it). No other file of Sources may name the table in CQL, but for the
+// migration steps, which know earlier layouts.
 
 import Foundation
 
@@ -16,7 +17,7 @@ extension Check {
       }
       owners[mention.table] = owners[mention.table] ?? mention.path
     }
-    for mention in mentions where !mention.isDeclaration {
+    for mention in mentions where !mention.isDeclaration && !mention.path.hasPrefix(migrationFolder) {
       let owner = owners[mention.table]
       guard owner.map(accessor) != accessor(of: mention.path) else { continue }
       let message = owner.map { "use \(mention.table) through \($0)" } ?? "no ServiceTable declares \(mention.table)"

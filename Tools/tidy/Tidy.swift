@@ -20,7 +20,7 @@ enum Check {
   static func tree(_ files: [SourceFile], paths: [String], table: [ModuleRule]) -> [Finding] {
     rooms(paths: paths, table: table) + deadArrows(files, table: table) + unusedPublics(files, table: table)
       + unusedFiles(files, paths: paths) + signs(files, paths: paths, table: table)
-      + excludes(paths: paths, table: table) + tables(files)
+      + excludes(paths: paths, table: table) + tables(files) + oldGates(files) + speltRoutes(files)
   }
 }
 

@@ -123,6 +123,8 @@ private let importTable = ModuleRule.table(
     ),
     ("func a() async {}", "Sources/Store/Storage/A.swift", "async on the data path"),
     ("precondition(a)", "Sources/Store/Protocol/Frames/A.swift", "a trap in a decoder"),
+    ("if a.saysSchemaIsMissing { return }", "Sources/Services/Content/Catalog/A.swift", "tolerating a missing table"),
+    ("let a = RequestContext.current?.servedLevel", "Sources/Services/Content/Catalog/A.swift", "the quorum flag"),
     ("let a: any B", "Sources/Store/Model/Ring/A.swift", "an existential on a hot path"),
   ]
 
@@ -255,5 +257,35 @@ private let importTable = ModuleRule.table(
   ])
   func isRefused(_ subject: String) {
     #expect(Check.subject(subject, paths: Self.paths).count == 1)
+  }
+}
+
+@Suite struct GateTests {
+  private let levels = file("static let oldest = FeatureLevel(5)", at: "Sources/Ground/Base/FeatureLevel.swift")
+
+  @Test func aGateOfTheLastReleaseIsFound() {
+    let gates = file("case .a: (6, \"A\")\ncase .b: (5, \"B\")\n", at: "Sources/Ground/Base/FeatureGate.swift")
+    let branch = file("if a < FeatureLevel(6) {}\n// FeatureLevel(3)\nif a < FeatureLevel(4) {}\n")
+    #expect(Check.oldGates([levels, gates, branch]).map(\.line) == [2, 3])
+  }
+
+  @Test func theRuleNeedsTheLastReleasesLevel() {
+    #expect(Check.oldGates([file("", at: levels.path)]).count == 1)
+  }
+}
+
+@Suite struct SpeltRouteTests {
+  private let service = file(
+    "let list = Operation<A, B>(.get, \"/filters/{name}\")", at: "Sources/Services/Framework/Web/A.swift")
+
+  @Test func aRoutesPathInACommandIsFound() {
+    let command = file(
+      #"""
+      let a = client.url("/filters/\(name)")
+      let b = "http://\(host)/filters"
+      let c = folder + "/lock"  // "/filters"
+      let d = "\(folder)/filters, or see /filters"
+      """#, at: "Sources/Commands/Operate/A.swift")
+    #expect(Check.speltRoutes([service, command]).map(\.line) == [1, 2])
   }
 }
