@@ -209,7 +209,8 @@ let modules: [Module] = [
       "ServicesSchema", "Sessions", "Viewers", "Web", "World",
     ], tests: ["Access", "Checkers", "Query", "TestStore", "TestStripe", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Sessions", "Titles", "Web", "World"],
+    "Sources/Services/Content/Licensing",
+    imports: ["Base", "HTTP", "CCountries", "Sessions", "Titles", "Web", "World"],
     tests: ["Access", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Content/Artwork",
@@ -281,7 +282,7 @@ let modules: [Module] = [
     tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Operations/Launch",
-    imports: ["Base", "Branding", "CMark", "HTTP", "Media", "Text", "Web", "World", "XML"],
+    imports: ["Base", "Branding", "CMark", "Media", "Text", "Web", "World", "XML"],
     tests: ["TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Operations/Archive",
@@ -312,7 +313,7 @@ let modules: [Module] = [
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
       "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "Home",
-      "KeyServer", "Launch", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages", "Playback",
+      "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages", "Playback",
       "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
@@ -396,10 +397,10 @@ let modules: [Module] = [
   Module(
     "Sources/Commands/Publish",
     imports: [
-      "Accounts", "Artwork", "Playback", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect",
+      "Accounts", "Artwork", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect",
       "Crypto", "Delivery",
-      "Encoding", "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Node",
-      "Platform", "Records", "Shots", "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
+      "Encoding", "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Media", "MediaLibrary", "Node",
+      "Platform", "Playback", "Records", "Shots", "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
     ], system: ["Glibc"], tests: nil),
   Module(
     "Sources/Commands/Support",
