@@ -99,7 +99,7 @@ struct Module {
 func lastName(_ path: String) -> String { String(path.reversed().prefix { $0 != "/" }.reversed()) }
 
 let modules: [Module] = [
-  Module("Sources/Ground/Base", system: ["Synchronization"]),
+  Module("Sources/Ground/Base", system: ["Glibc", "Synchronization"]),
   Module("Sources/Ground/World", imports: ["Base"], system: ["Synchronization"], tests: ["TestWorld"]),
   Module("Sources/Ground/Crypto", imports: ["Base", "COpenSSL"], system: ["Synchronization"]),
   Module("Sources/Ground/Codec", imports: ["Base", "CLZ4", "CSnappy", "CXXHash", "CZ", "CZstd"]),
@@ -111,9 +111,7 @@ let modules: [Module] = [
     "Sources/Ground/Loop", imports: ["Base", "CCrash", "CCurl", "COpenSSL", "CUV", "World"],
     system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module(
-    "Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "Crypto", "ICU", "Ring"],
-    system: ["Synchronization"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "Crypto", "ICU", "Ring"]),
   Module(
     "Sources/Store/Storage", imports: ["Base", "CLevelDB", "CVectors", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
@@ -158,7 +156,7 @@ let modules: [Module] = [
     "Sources/Store/Protocol/ExternalStore",
     imports: ["Access", "Base", "Client", "Coordinator", "Data", "Frames", "Ring", "Sessions", "World"],
     tests: ["TestWorld"]),
-  Module("Sources/Services/Framework/HTTP", imports: ["Base"], tests: ["TestWorld"]),
+  Module("Sources/Services/Framework/HTTP", imports: ["Base", "CTime"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Sessions", "World"],
     tests: ["Query", "Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Viewers"]),
@@ -395,7 +393,7 @@ let modules: [Module] = [
     imports: [
       "Accounts", "Base", "Billing", "CLI", "Catalog", "CatalogFiles", "Configure", "Connect", "Crypto", "Delivery",
       "Encoding", "Events", "Home", "Ledger", "Licensing", "LocalSystem", "Loop", "Media", "MediaLibrary", "Node",
-      "Platform", "Records", "Shots", "Storefront", "Text", "Titles", "ViewingReports", "Web", "World",
+      "Platform", "Records", "Shots", "Storefront", "Subtitles", "Text", "Titles", "ViewingReports", "Web", "World",
     ], system: ["Glibc"], tests: nil),
   Module(
     "Sources/Commands/Support",
@@ -472,12 +470,15 @@ let libraries: [Target] = [
   .target(name: "CCommit", path: "Sources/Libraries/Embedded/CCommit"),
   .target(name: "CDeploy", path: "Sources/Libraries/Embedded/CDeploy"),
   .target(name: "CISOCodes", path: "Sources/Libraries/Embedded/CISOCodes"),
-  .target(name: "CZones", path: "Sources/Libraries/Embedded/CZones"),
+  .target(
+    name: "CZones", path: "Sources/Libraries/Embedded/CZones",
+    linkerSettings: [.linkedLibrary("cctz"), .linkedLibrary("stdc++")]),
   .target(name: "CUV", path: "Sources/Libraries/System/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(
     name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
   .systemLibrary(name: "CLocale", path: "Sources/Libraries/Formats/CLocale", providers: [.apt(["libicu-dev"])]),
+  .systemLibrary(name: "CTime", path: "Sources/Libraries/System/CTime"),
   .systemLibrary(name: "CGMP", path: "Sources/Libraries/System/CGMP", providers: [.apt(["libgmp-dev"])]),
   .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),

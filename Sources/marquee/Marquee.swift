@@ -21,7 +21,7 @@ struct Marquee {
     CrashReports.install()
     let words = Array(CommandLine.arguments.dropFirst())
     // A simulated run must be the same on every machine.
-    if words.first != "sim", let rules = Files.systemZoneRules() { ZoneDatabase.install(rules) }
+    if words.first == "sim" { TimeZone.useFixedRules() }
     let status = NodetoolProgram.isNamed(by: CommandLine.arguments.first) ? NodetoolProgram.run(words) : run(words)
     guard let failure = Console.outputFailure else { exit(status) }
     Console.complain("the output is incomplete: \(failure)")

@@ -306,8 +306,9 @@ enum NodeProcess {
     if Files.strangersRights(configuration.dataDirectory) != 0 {
       log.warning("other users can access the data directory: chmod 700", ["path": configuration.dataDirectory])
     }
-    if Files.systemZoneRules() == nil {
-      log.warning("using built-in time zone rules, which may be outdated", ["remedy": "Install or reinstall tzdata"])
+    // The first lookup reads the rules, so no request waits for that.
+    if TimeZone(named: "Etc/UTC") == nil {
+      log.warning("time zone names do not work in CQL and price books", ["remedy": "Install or reinstall tzdata"])
     }
     if let countryProblem {
       log.warning("viewers' countries may be wrong", ["why": countryProblem, "remedy": CountryDatabase.remedy])

@@ -26,19 +26,6 @@ import Testing
     }
   }
 
-  @Test func damagedTimeZoneRulesAreNotUsed() throws {
-    let zone = "# version 2025b\nZ Etc/UTC 0 - UTC\n"
-    let whole = zone + "L Etc/UTC Zulu\n"
-    try withFolder { folder in
-      let path = "\(folder)/tzdata.zi"
-      #expect(Files.systemZoneRules(at: path) == nil)
-      for text in [whole, "", "\n", zone, zone + "L Etc/U", "\0\0" + whole] {
-        try Files.write(text, to: path)
-        #expect((Files.systemZoneRules(at: path) != nil) == (text == whole))
-      }
-    }
-  }
-
   /// What is left of a write that was cut off is in nobody's way.
   @Test func aFileIsReplaced() throws {
     try withFolder { folder in
