@@ -1,5 +1,7 @@
 // Addresses of the Internet: their bytes, their text, and what can be said of one without asking anybody.
 
+import Glibc
+
 /// Text forms of IPv4 and IPv6 addresses (RFC 4291, section 2.2).
 public enum InternetAddress {
   /// Stands for a client whose proxy gave no readable address.
@@ -7,49 +9,9 @@ public enum InternetAddress {
 
   /// 4 or 16 bytes; nil for what is no address.
   public static func bytes(_ text: String) -> [UInt8]? {
-    text.contains(":") ? v6(text) : v4(text)
-  }
-
-  private static func v4(_ text: some StringProtocol) -> [UInt8]? {
-    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-    guard parts.count == 4 else { return nil }
-    var bytes: [UInt8] = []
-    for part in parts {
-      guard part.utf8.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }), let value = UInt8(part) else { return nil }
-      bytes.append(value)
-    }
-    return bytes
-  }
-
-  private static func v6(_ text: String) -> [UInt8]? {
-    var halves: [[UInt8]] = [[]]
-    var groups = text.split(separator: ":", omittingEmptySubsequences: false)[...]
-    // `::` at an end leaves two empty groups there, one too many; a lone colon leaves one, which is wrong.
-    if groups.first == "" {
-      guard groups.dropFirst().first == "" else { return nil }
-      groups = groups.dropFirst()
-    }
-    if groups.last == "" {
-      guard groups.dropLast().last == "" else { return nil }
-      if groups.count > 1 { groups = groups.dropLast() }
-    }
-    for (index, group) in groups.enumerated() {
-      if group.isEmpty {
-        guard halves.count == 1 else { return nil }
-        halves.append([])
-      } else if index == groups.count - 1, group.contains(".") {
-        guard let tail = v4(group) else { return nil }
-        halves[halves.count - 1] += tail
-      } else {
-        guard group.utf8.count <= 4, group.utf8.allSatisfy({ Hex.digit($0) != nil }),
-          let value = UInt16(group, radix: 16)
-        else { return nil }
-        halves[halves.count - 1] += [UInt8(value >> 8), UInt8(value & 0xFF)]
-      }
-    }
-    let known = halves.reduce(0) { $0 + $1.count }
-    guard halves.count == 1 ? known == 16 : known < 16 else { return nil }
-    let bytes = halves.count == 1 ? halves[0] : halves[0] + [UInt8](repeating: 0, count: 16 - known) + halves[1]
+    let isV6 = text.utf8.contains(UInt8(ascii: ":"))
+    var bytes = [UInt8](repeating: 0, count: isV6 ? 16 : 4)
+    guard !text.utf8.contains(0), unsafe inet_pton(isV6 ? AF_INET6 : AF_INET, text, &bytes) == 1 else { return nil }
     // An IPv4 address in IPv6's clothes is one of IPv4, as Java has it.
     let mapped = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
     return bytes.starts(with: mapped) ? Array(bytes.suffix(4)) : bytes
@@ -61,7 +23,7 @@ public enum InternetAddress {
     return text(Array(bytes.prefix(8)))
   }
 
-  /// IPv6 as eight groups without leading zeros, as Java shows it.
+  /// IPv6 as eight groups without leading zeros, as Java shows it; `inet_ntop` would shorten it.
   public static func text(_ bytes: [UInt8]) -> String {
     if bytes.count == 4 { return bytes.map { String($0) }.joined(separator: ".") }
     let groups = stride(from: 0, to: bytes.count - 1, by: 2).map { at -> String in

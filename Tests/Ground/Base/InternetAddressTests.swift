@@ -11,7 +11,7 @@ import Testing
 
   @Test(arguments: [
     ("0.0.0.0", true), ("::", true), ("0:0::0", true), ("::ffff:0.0.0.0", true), ("0.0.0.1", false), ("::1", false),
-    ("0", false), ("", false),
+    ("0", false), ("", false), ("0.0.0.0\0a", false),
   ])
   func unspecified(text: String, isUnspecified: Bool) {
     #expect(InternetAddress.isUnspecified(text) == isUnspecified)
