@@ -1,17 +1,13 @@
 // Dates with an optional time, in ISO 8601 or as a spreadsheet rewrites them. Without a zone they are in UTC.
 
-import Base
 import Data
 import Text
 
 enum TypedTime {
   /// Since 1970.
   static func milliseconds(_ date: TypedDate) -> Int64? {
-    guard (1970...9999).contains(date.year), CivilTime.isValid(year: date.year, month: date.month, day: date.day),
-      let time = time(date.rest.drop { $0 == "," })
-    else { return nil }
-    let value = try? CQLType.timestamp.value(fromText: date.iso + time)
-    return value.flatMap { Values.integer($0) }
+    guard date.year >= 1970, let time = time(date.rest.drop { $0 == "," }) else { return nil }
+    return ISOTime(date.iso + time)?.milliseconds
   }
 
   /// Since 1970. A spreadsheet stores a date as the days since 30 December 1899.
@@ -32,8 +28,6 @@ enum TypedTime {
       hour = hour % 12 + (rest.hasSuffix("PM") ? 12 : 0)
       rest = rest.dropLast(2).filter { !$0.isWhitespace }[...]
     }
-    return "T\(padded(hour))\(rest)"
+    return "T\(hour)\(rest)"
   }
-
-  private static func padded(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
 }

@@ -1,6 +1,5 @@
 // Reads the times and durations of `marquee backup`.
 
-import Backup
 import CLI
 import Data
 
@@ -23,19 +22,11 @@ enum BackupTime {
       let age = try duration(String(text.dropLast(" ago".count)), option: "--at")
       return max(0, nowMilliseconds / 1000 - age) * 1000
     }
-    let hasZone = text.dropFirst("2027-01-31T".count).contains { "+-".contains($0) || $0.isLetter }
-    // CQL reads 30 February as the month's last day.
-    let day = text.prefix("2027-01-31".count)
-    let isRealDay = parsed("\(day)T00:00:00Z").map { timeText($0 / 1000).hasPrefix(day) } ?? false
-    guard hasZone, isRealDay, let value = parsed(text), value >= 0 else {
+    guard let time = ISOTime(text), time.hasZone, time.milliseconds >= 0 else {
       throw UsageFailure(
         message: "--at needs a real time with its zone, such as 2027-01-31T14:05:00Z or \"2027-01-31 15:05:00+01:00\","
           + " or an age such as \"10m ago\", not \"\(text)\"")
     }
-    return value
-  }
-
-  private static func parsed(_ text: String) -> Int64? {
-    (try? CQLType.timestamp.value(fromText: text)).flatMap { Values.integer($0) }
+    return time.milliseconds
   }
 }
