@@ -89,8 +89,7 @@ import CCSV
     unsafe context.map { unsafe Unmanaged<CSVParser>.fromOpaque($0).takeUnretainedValue() }
   }
 
-  private static func cell(_ bytes: some Sequence<UInt8>) -> RecordCell {
-    String(validating: bytes, as: UTF8.self).map(SpreadsheetText.cell)
-      ?? .unreadable("text that is not valid UTF-8, unlike the rest of the file")
+  private static func cell(_ bytes: some Collection<UInt8>) -> RecordCell {
+    SpreadsheetText.cell(String(decoding: bytes, as: UTF8.self))
   }
 }

@@ -10,8 +10,6 @@ final class InputFile {
 
   init(_ source: InputSource) { self.source = source }
 
-  convenience init(_ path: String) throws(RecordFailure) { self.init(try InputSource(path, isRereadable: false)) }
-
   /// Zero for a pipe.
   var size: Int { source.size ?? 0 }
 

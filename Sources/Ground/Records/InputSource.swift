@@ -13,11 +13,11 @@ final class InputSource {
   /// After a failure, a pipe must not seem to go on.
   private var lastFailure: RecordFailure?
 
-  init(_ path: String, isRereadable: Bool) throws(RecordFailure) {
+  init(_ path: String) throws(RecordFailure) {
     descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw Self.failure("open the file") }
     guard (size ?? 0) <= Limits.fileBytes else { throw Self.tooLarge }
-    if isRereadable, size == nil { copy = try Self.temporaryFile() }
+    if size == nil { copy = try Self.temporaryFile() }
   }
 
   deinit {

@@ -51,7 +51,7 @@ struct JSONRecords {
 
   /// Reads the start of the text again.
   private func probe() throws -> JSONRecords {
-    JSONRecords(stream: try TextStream(stream.head, encoding: "UTF-8"), layout: layout, warnings: warnings)
+    JSONRecords(stream: try TextStream(stream.head), layout: layout, warnings: warnings)
   }
 
   private static func tooLong(_ limit: Int) -> String { "is longer than the limit of \(Limits.text(limit))." }

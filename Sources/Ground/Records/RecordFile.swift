@@ -2,6 +2,8 @@
 // the name. Records are passed on as they are read, so memory does not grow with the file, except for a workbook's
 // shared strings and a `JSONDocument`.
 
+import Text
+
 /// How to find the records in a file.
 public struct RecordLayout {
   var isHeader: ([String]) -> Bool
@@ -48,14 +50,15 @@ public struct RecordFile {
   /// Opens the file so that `read` may be called again, also while it runs and also on a pipe.
   public func rereadable() throws(RecordFailure) -> RecordFile {
     var file = self
-    file.source = try InputSource(path, isRereadable: true)
+    file.source = try InputSource(path)
     return file
   }
 
   /// - Returns: how the file was read, such as "JSON Lines (UTF-8)".
   /// - Throws: `RecordFailure`, or what `each` throws.
   public func read(_ layout: RecordLayout, warnings: Findings, each: (Record) throws -> Void) throws -> String {
-    let file = try source.map { InputFile($0) } ?? InputFile(path)
+    let source = try source ?? InputSource(path)
+    let file = InputFile(source)
     let block = try file.block()
     if block.starts(with: [0x50, 0x4B, 0x03, 0x04]) {
       let workbook = try Workbook(ZipArchive(path, size: file.size))
@@ -65,18 +68,26 @@ public struct RecordFile {
       throw RecordFailure(other.advice)
     }
     guard sheet == nil else { throw RecordFailure("--sheet applies only to .xlsx workbooks.") }
-    let stream = try TextStream(block, rest: file, encoding: encoding)
-    defer {
-      if stream.decoder.isGuessed, let guess = stream.decoder.encoding {
-        warnings.add("The file is not UTF-8, and is read as \(guess). If letters look wrong, pass --encoding.")
-      }
-    }
+    let encoding = try checkedEncoding(of: source, warnings: warnings)
+    let stream = try TextStream(block, rest: file, decoder: TextDecoder(encoding: encoding))
     let format: String
     if JSONRecords.recognizes(stream.head) {
       format = try JSONRecords(stream: stream, layout: layout, warnings: warnings).read(each)
     } else {
       format = try CSVRecords(stream: stream, layout: layout, warnings: warnings).read(each)
     }
-    return "\(format) (\(stream.decoder.encoding ?? "UTF-8"))"
+    return "\(format) (\(encoding))"
+  }
+
+  /// Decodes the whole file, so that a bad byte near its end is found before the first record is used.
+  private func checkedEncoding(of source: InputSource, warnings: Findings) throws(RecordFailure) -> String {
+    let file = InputFile(source)
+    let stream = try TextStream(file.block(), rest: file, decoder: TextDecoder(encoding: encoding))
+    while try stream.nextLine(maxBytes: 0) != nil {}
+    let found = stream.decoder?.encoding ?? "UTF-8"
+    if stream.decoder?.isGuessed == true {
+      warnings.add("The file is not UTF-8, and is read as \(found). If letters look wrong, pass --encoding.")
+    }
+    return found
   }
 }

@@ -1,5 +1,7 @@
 // A text file as UTF-8 with LF line ends, read by the line or by the byte. It holds one block at a time.
 
+import Text
+
 final class TextStream {
   struct Line {
     var number: Int
@@ -7,7 +9,8 @@ final class TextStream {
     var bytes: [UInt8]?
   }
 
-  private(set) var decoder: BlockDecoder
+  /// Nil for bytes that are already decoded.
+  private(set) var decoder: TextDecoder?
   /// The line of the next byte.
   private(set) var line = 1
   private var file: InputFile?
@@ -18,9 +21,9 @@ final class TextStream {
   /// - Parameters:
   ///   - block: the file's first.
   ///   - file: the rest of it.
-  init(_ block: [UInt8], rest file: InputFile? = nil, encoding: String? = nil) throws(RecordFailure) {
+  init(_ block: [UInt8], rest file: InputFile? = nil, decoder: TextDecoder? = nil) throws(RecordFailure) {
     self.file = file
-    decoder = BlockDecoder(encoding: encoding)
+    self.decoder = decoder
     try load(block)
   }
 
@@ -62,7 +65,12 @@ final class TextStream {
 
   private func load(_ block: [UInt8]) throws(RecordFailure) {
     if block.count < InputFile.blockBytes { file = nil }
-    let bytes = try decoder.decode(block, isLast: file == nil, line: line)
+    var bytes = block
+    do throws(TextFailure) {
+      if let text = try decoder?.decode(block, isLast: file == nil) { bytes = Array(text.utf8) }
+    } catch {
+      throw RecordFailure("\(error.message(about: "The text")).", line: error.line.map { line + $0 - 1 })
+    }
     buffer = []
     position = 0
     var start = isAfterReturn && bytes.first == 0x0A ? 1 : 0

@@ -20,9 +20,11 @@ public struct Library {
   /// Files that were left out on purpose, or read by an assumption.
   public var notes: [LibraryMessage] { reader.notes }
 
-  /// - Parameter kind: nil to decide for each file.
-  public init(_ path: String, kind: Kind?, on disk: any LibraryDisk) {
-    reader = LibraryReader(disk, kind: kind)
+  /// - Parameters:
+  ///   - kind: nil to decide for each file.
+  ///   - encoding: of the NFO files that are not UTF-8; nil to detect it.
+  public init(_ path: String, kind: Kind?, encoding: String? = nil, on disk: any LibraryDisk) {
+    reader = LibraryReader(disk, kind: kind, encoding: encoding)
     read(LibraryFolder(path, parent: nil, reader: reader), opened: [:])
   }
 

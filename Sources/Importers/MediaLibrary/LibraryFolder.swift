@@ -140,7 +140,7 @@ final class LibraryFolder {
 
   private func readNFO(_ file: LibraryFile) -> Result<NFO?, LibraryMessage> {
     do {
-      let nfo = try NFO(reader.disk.read(file.path, maxBytes: NFO.maxBytes))
+      let nfo = try NFO(reader.disk.read(file.path, maxBytes: NFO.maxBytes), encoding: reader.encoding)
       for note in nfo?.notes ?? ["ignored: it has no XML, so it gives no title and no rating"] {
         reader.note(file.path, note)
       }

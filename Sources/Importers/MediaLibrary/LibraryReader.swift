@@ -11,12 +11,14 @@ final class LibraryReader {
 
   let disk: any LibraryDisk
   let kind: Library.Kind?
+  let encoding: String?
   private(set) var problems: [LibraryMessage] = []
   private(set) var notes: [LibraryMessage] = []
 
-  init(_ disk: any LibraryDisk, kind: Library.Kind?) {
+  init(_ disk: any LibraryDisk, kind: Library.Kind?, encoding: String? = nil) {
     self.disk = disk
     self.kind = kind
+    self.encoding = encoding
   }
 
   /// For a file that should have been imported.

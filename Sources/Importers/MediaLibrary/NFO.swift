@@ -26,8 +26,8 @@ struct NFO {
   init() {}
 
   /// Nil for release notes and bare links.
-  init?(_ bytes: [UInt8]) throws {
-    guard let text = try NFOText(bytes) else { return nil }
+  init?(_ bytes: [UInt8], encoding: String? = nil) throws {
+    guard let text = try NFOText(bytes, encoding: encoding) else { return nil }
     var element = Self.lowercased(try XMLElement.root(of: text.xml))
     if !NFOText.roots.contains(element.name) {
       element = element.children.first { NFOText.roots.contains($0.name) } ?? element

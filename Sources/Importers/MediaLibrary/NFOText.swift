@@ -31,13 +31,13 @@ struct NFOText {
   let guessedEncoding: String?
 
   /// Nil for release notes and bare links, which have the same extension.
-  init?(_ bytes: [UInt8]) throws(TextFailure) {
+  init?(_ bytes: [UInt8], encoding: String?) throws(TextFailure) {
     // Without the zero bytes of UTF-16, markup reads the same in every encoding.
     let ascii = bytes.filter { (0x09..<0x7F).contains($0) }.drop { $0 <= 0x20 }
     let isXML = ascii.starts(with: "<?xml".utf8)
     // An empty file is what a crash leaves of one, so it is passed on and found to be broken.
     guard ascii.isEmpty || isXML || Self.rootStart(ascii) != nil || Self.startsWithElement(ascii) else { return nil }
-    let decoded = try Self.decode(bytes, declared: isXML ? Self.declaredEncoding(ascii) : nil)
+    let decoded = try DecodedText(bytes, encoding: DecodedText.encoding(encoding, unlessUTF8: bytes))
     guessedEncoding = decoded.isGuessed ? decoded.encoding : nil
     var rest = Array(decoded.text.utf8)[...]
     // Line breaks are kept, so that an error names the right line.
@@ -63,26 +63,6 @@ struct NFOText {
   private static func name(_ bytes: ArraySlice<UInt8>) -> String {
     let name = bytes.prefix(16).prefix { (0x61...0x7A).contains($0 | 0x20) || (0x30...0x39).contains($0) }
     return String(decoding: name, as: UTF8.self)
-  }
-
-  // MARK: Encoding
-
-  private static func declaredEncoding(_ ascii: ArraySlice<UInt8>) -> String? {
-    let declaration = String(decoding: ascii.prefix(200).prefix { $0 != UInt8(ascii: ">") }, as: UTF8.self)
-    let words = declaration.uppercased().split { " \t=\"'?".contains($0) }
-    return words.drop { $0 != "ENCODING" }.dropFirst().first.map(String.init)
-  }
-
-  /// An editor that saves in another encoding leaves the declaration as it was, so the bytes are believed first.
-  private static func decode(_ bytes: [UInt8], declared: String?) throws(TextFailure) -> DecodedText {
-    let isUnicode = bytes.contains(0) || String(validating: bytes, as: UTF8.self) != nil
-    if !isUnicode, let declared, !declared.hasPrefix("UTF") {
-      // Files that claim ISO-8859-1 usually have Windows' dashes and quotation marks.
-      for encoding in (declared == "ISO-8859-1" ? ["WINDOWS-1252"] : []) + [declared] {
-        if let text = try? DecodedText(bytes, encoding: encoding) { return text }
-      }
-    }
-    return try DecodedText(bytes)
   }
 
   // MARK: Markup

@@ -53,7 +53,7 @@ func zipped(_ parts: [String: String]) throws -> [UInt8] {
     try #require(zip_file_add(archive, name, source, 0) >= 0)
   }
   try #require(zip_close(archive) == 0)
-  return try InputFile(path).block()
+  return try InputFile(InputSource(path)).block()
 }
 
 /// - Parameter sheets: each one's name, and the XML inside its `worksheet`.

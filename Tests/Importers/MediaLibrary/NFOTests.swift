@@ -40,6 +40,14 @@ import XML
     #expect(try nfo(head + "<Movie><Title>Salt</Title></Movie>").title == "Salt")
   }
 
+  @Test func aNamedEncodingIsOnlyForFilesThatAreNotUTF8() throws {
+    let legacy = Array("<movie><title>".utf8) + [0xC4, 0xE0] + "</title></movie>".utf8
+    for bytes in [legacy, Array("<movie><title>Да</title></movie>".utf8)] {
+      let nfo = try #require(try NFO(bytes, encoding: "cp1251"))
+      #expect(nfo.title == "Да" && nfo.notes.isEmpty)
+    }
+  }
+
   @Test(arguments: ["windows-1252", "ISO-8859-1", "UTF-8", "UTF-16"])
   func theBytesOutweighTheDeclaration(declared: String) throws {
     let text = "<?xml version=\"1.0\" encoding=\"\(declared)\"?><movie><title>Un été à Noël</title></movie>"

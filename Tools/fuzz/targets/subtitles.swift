@@ -3,7 +3,7 @@
 import Subtitles
 
 func fuzz(_ bytes: [UInt8]) {
-  guard let file = try? SubtitleFile(bytes, language: "ru") else { return }
+  guard let file = try? SubtitleFile(bytes) else { return }
   require(file.webVTT.hasPrefix("WEBVTT\n\n"), "no cue follows the header")
   require(AlignedSubtitles(file.stored, timecode: 1000, length: 9000).cueCount > 0, "the cues cannot be read back")
   let lines = file.webVTT.utf8.split(separator: 0x0A)

@@ -1,3 +1,4 @@
 #include <errno.h>
 #include <iconv.h>
+#include <string.h>
 #include <uchardet/uchardet.h>

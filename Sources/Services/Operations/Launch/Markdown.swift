@@ -15,8 +15,8 @@ struct Markdown: Sendable {
 
   /// Call it off the event loop.
   /// - Parameter keepsLineBreaks: for postal addresses.
-  init(_ bytes: [UInt8], keepsLineBreaks: Bool = false) throws(Problem) {
-    let file = try UploadedText(bytes, remedy: Self.remedy)
+  init(_ bytes: [UInt8], encoding: String? = nil, keepsLineBreaks: Bool = false) throws(Problem) {
+    let file = try UploadedText(bytes, encoding: encoding, remedy: Self.remedy)
     source = file.text
     warnings = file.warnings
     try check()

@@ -18,8 +18,8 @@ struct Translation: Sendable {
 
   /// Call it off the event loop.
   /// - Parameter language: overrides the file's.
-  init(_ bytes: [UInt8], language: String?) throws(Problem) {
-    let file = try XLIFF(bytes, language: language)
+  init(_ bytes: [UInt8], language: String?, encoding: String? = nil) throws(Problem) {
+    let file = try XLIFF(bytes, encoding: encoding)
     guard file.targetLanguages.count <= 1 else {
       throw .unusableFile("It has several target languages. Export one file for each.")
     }

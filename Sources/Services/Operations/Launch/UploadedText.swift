@@ -15,13 +15,13 @@ struct UploadedText {
   let warnings: [String]
 
   /// - Parameter remedy: says which format is expected.
-  init(_ bytes: [UInt8], encoding: String? = nil, language: String? = nil, remedy: String) throws(Problem) {
+  init(_ bytes: [UInt8], encoding: String?, remedy: String) throws(Problem) {
     if let format = Self.otherFormats.first(where: { bytes.starts(with: $0.start) }) {
       throw .unusableFile("It is \(format.name). \(remedy)")
     }
     let decoded: DecodedText
-    do { decoded = try DecodedText(bytes, encoding: encoding, language: language) } catch {
-      throw .unusableFile("It cannot be decoded: \(error). \(remedy)")
+    do { decoded = try DecodedText(bytes, encoding: encoding) } catch {
+      throw .unusableFile("It cannot be decoded: \(error).")
     }
     let lines = decoded.text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     text = lines.joined(separator: "\n").filter { $0 != "\u{FEFF}" && $0 != "\u{1A}" && $0 != "\0" }

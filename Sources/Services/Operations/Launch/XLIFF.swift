@@ -35,10 +35,8 @@ struct XLIFF {
   private(set) var units: [Unit] = []
   let warnings: [String]
 
-  /// - Parameter language: helps to guess a legacy encoding.
-  init(_ bytes: [UInt8], language: String?) throws(Problem) {
-    let file = try UploadedText(
-      bytes, encoding: Self.legacyEncoding(of: bytes), language: language, remedy: Self.remedy)
+  init(_ bytes: [UInt8], encoding: String?) throws(Problem) {
+    let file = try UploadedText(bytes, encoding: encoding, remedy: Self.remedy)
     warnings = file.warnings
     var text = file.text.drop(while: \.isWhitespace)
     guard text.hasPrefix("<") else {
@@ -122,14 +120,5 @@ struct XLIFF {
       start = child.textOffset
     }
     return text + String(decoding: bytes[start...], as: UTF8.self)
-  }
-
-  /// Editors save a file in another encoding without changing its declaration, so that counts only if it may be true.
-  private static func legacyEncoding(of bytes: [UInt8]) -> String? {
-    let head = String(decoding: bytes.prefix(100), as: UTF8.self)
-    guard String(validating: bytes, as: UTF8.self) == nil,
-      let name = head.firstMatch(of: /encoding=["']([\w-]+)/)?.1.uppercased(), !name.hasPrefix("UTF")
-    else { return nil }
-    return name == "ISO-8859-1" ? "WINDOWS-1252" : name
   }
 }

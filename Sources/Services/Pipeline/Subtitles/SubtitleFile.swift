@@ -49,16 +49,13 @@ public struct SubtitleFile: Sendable {
   public var stored: String { webVTT + (skippedCues.map { "\n\(Self.skippedNote)\($0)" } ?? "") }
 
   /// The format is recognised by the content.
-  /// - Parameters:
-  ///   - language: a BCP 47 tag, which helps to guess a legacy encoding.
-  ///   - encoding: the file's encoding, if the user names it.
-  public init(_ bytes: [UInt8], language: String, encoding: String? = nil) throws(SubtitleFailure) {
+  /// - Parameter encoding: the file's encoding, if the user names it.
+  public init(_ bytes: [UInt8], language _: Any? = nil, encoding: String? = nil) throws(SubtitleFailure) {
     let isBinary = STLReader.recognises(bytes)
-    let content = Self.trimmed(bytes)
-    let decoded = isBinary ? nil : try Self.decode(content, language: language, encoding: encoding)
+    let decoded = isBinary ? nil : try Self.decode(bytes, encoding: encoding)
     var list = if let decoded { try Self.cues(in: decoded.text) } else { try STLReader.cues(bytes) }
     list.cues = list.cues.filter { !$0.text.isEmpty }.sorted { $0.start < $1.start }
-    if !isBinary, content.firstRange(of: Self.hole) != nil {
+    if !isBinary, bytes.reversed().drop(while: { $0 == 0 }).contains(Self.hole) {
       list.skipped.add(SubtitleFailure("a part of the file is overwritten with zero bytes, perhaps several cues"))
     }
     // If most cues are unreadable, the rest are probably misread.
@@ -72,28 +69,10 @@ public struct SubtitleFile: Sendable {
     guessedEncoding = decoded?.isGuessed == true ? decoded?.encoding : nil
   }
 
-  /// Tools put a UTF-8 mark before text that is not all UTF-8, and pad files with zero bytes.
-  private static func trimmed(_ bytes: [UInt8]) -> [UInt8] {
-    let rest = bytes.trimmingPrefix(Line.byteOrderMark)
-    let text = rest.dropLast(rest.reversed().prefix { $0 == 0 }.count)
-    // The last character of UTF-16 or UTF-32 may end in zero bytes.
-    return Array(isWide(text) ? rest.prefix((text.count + 3) / 4 * 4) : text)
-  }
-
-  /// Whether zero bytes are as frequent as the digits of times make them in UTF-16.
-  private static func isWide(_ bytes: Bytes) -> Bool {
-    let runs = zip(bytes, bytes.dropFirst()).count { $0.0 != 0 && $0.1 == 0 }
-    return runs * 10 > bytes.count || DecodedText.isMarked(Array(bytes.prefix(4)))
-  }
-
-  private static func decode(_ bytes: [UInt8], language: String, encoding: String?) throws(SubtitleFailure)
-    -> DecodedText
-  {
-    // Some muxers end a cue with a zero byte.
-    let bytes = isWide(bytes[...]) ? bytes : bytes.filter { $0 != 0 }
-    do { return try DecodedText(bytes, encoding: encoding, language: language) } catch {
-      throw SubtitleFailure(error.description)
-    }
+  private static func decode(_ bytes: [UInt8], encoding: String?) throws(SubtitleFailure) -> DecodedText {
+    // Muxers pad cues and files with zero bytes. Those around the colons of a time belong to UTF-16 or UTF-32.
+    let bytes = bytes.contains([0, UInt8(ascii: ":"), 0]) ? bytes : bytes.filter { $0 != 0 }
+    do { return try DecodedText(bytes, encoding: encoding) } catch { throw SubtitleFailure(error.description) }
   }
 
   private static func cues(in text: String) throws(SubtitleFailure) -> CueList {

@@ -4,7 +4,7 @@ import Subtitles
 import Testing
 
 private func webVTT(_ bytes: some Sequence<UInt8>) throws(SubtitleFailure) -> String {
-  try SubtitleFile(Array(bytes), language: "en").webVTT
+  try SubtitleFile(Array(bytes)).webVTT
 }
 
 private func cues(_ bytes: some Sequence<UInt8>) throws -> [String] {
@@ -16,7 +16,7 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
 }
 
 private func skipped(_ bytes: some Sequence<UInt8>) throws -> String {
-  try SubtitleFile(Array(bytes), language: "en").skippedCues ?? ""
+  try SubtitleFile(Array(bytes)).skippedCues ?? ""
 }
 
 @Suite struct SCCTests {

@@ -5,7 +5,7 @@ import Testing
 
 /// The cues of the published file.
 private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
-  try SubtitleFile(Array(file.utf8), language: "en").webVTT.dropLast().split(separator: "\n\n").dropFirst()
+  try SubtitleFile(Array(file.utf8)).webVTT.dropLast().split(separator: "\n\n").dropFirst()
     .map(String.init)
 }
 
@@ -95,7 +95,7 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
   func aDamagedTimingCostsItsCueAndIsNamed(timing: String) throws {
     let text = "1\n00:01,0 --> 00:02,0\nOne\n\n2\n\(timing)\nLost\n\n3\n00:03,25 --> 00:04,5\nTwo"
     #expect(try cues(text) == Self.two)
-    let file = try SubtitleFile(Array(text.utf8), language: "en")
+    let file = try SubtitleFile(Array(text.utf8))
     let published = AlignedSubtitles(file.stored, timecode: 0, length: 9000)
     #expect(published.skippedCues?.hasPrefix("1 unreadable cue: line 6 has no valid times") == true)
     #expect(published.skippedCues?.contains("-->") == false)
@@ -109,7 +109,7 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
   func aCueWithoutTimesIsNotTheTextOfTheOneBefore(start: String) throws {
     let text = start + "00:03.250 --> 00:04.500\nTwo"
     #expect(try cues(text) == Self.two)
-    #expect(try SubtitleFile(Array(text.utf8), language: "en").skippedCues?.hasPrefix("1 unreadable cue") == true)
+    #expect(try SubtitleFile(Array(text.utf8)).skippedCues?.hasPrefix("1 unreadable cue") == true)
   }
 
   @Test func aFileOfMostlyDamagedCuesIsRefused() {
@@ -123,7 +123,7 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
     let text = Self.two.joined(separator: String(repeating: "\0", count: count) + "\n\n")
     #expect(try cues(text) == Self.two)
     let wide: [UInt8] = text.utf8.flatMap { [$0, 0] }
-    let file = try SubtitleFile([0xFF, 0xFE] + wide, language: "en")
+    let file = try SubtitleFile([0xFF, 0xFE] + wide)
     #expect(file.webVTT.hasSuffix("\nTwo\n"))
     #expect((file.skippedCues == nil) == (count == 1))
   }
@@ -178,20 +178,27 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
       try cues(file) == [Self.times + "<b>I &lt;3</b>\nyou {", "00:03.250 --> 00:04.500\n<i>Hm</i>, no <i>yes</i>"])
     let damaged = file + "\nDialogue: 0,soon,later,Default,Lost"
     #expect(try cues(damaged) == cues(file))
-    #expect(try SubtitleFile(Array(damaged.utf8), language: "en").skippedCues?.contains("line 9 lacks") == true)
+    #expect(try SubtitleFile(Array(damaged.utf8)).skippedCues?.contains("line 9 lacks") == true)
   }
 
   @Test func aLegacyEncodingIsGuessedOrNamed() throws {
     let file = Array("00:01,0 --> 00:02,0\n".utf8) + [0xC4, 0xE0]
-    let guessed = try SubtitleFile(file, language: "ru")
+    let guessed = try SubtitleFile(file)
     #expect(guessed.webVTT == "WEBVTT\n\n\(Self.times)Да\n" && guessed.guessedEncoding == "WINDOWS-1251")
-    let named = try SubtitleFile(file, language: "ru", encoding: "latin1")
+    let named = try SubtitleFile(file, encoding: "latin1")
     #expect(named.webVTT.hasSuffix("Äà\n") && named.guessedEncoding == nil)
+  }
+
+  @Test func utf16WithoutAMarkMustBeNamed() throws {
+    let file = "00:01,0 --> 00:02,0\nДа".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+    let failure = #expect(throws: SubtitleFailure.self) { try SubtitleFile(file) }
+    #expect(failure?.description.contains("UTF-16") == true)
+    #expect(try SubtitleFile(file, encoding: "utf-16le").webVTT.hasSuffix("Да\n"))
   }
 
   @Test func aTruncatedFileNeverCrashes() {
     let file = Array("1\n00:00:01,000 --> 00:00:02,000 line:0\n<i>é&#x41;{\\b1}\\N</i>\n\n2\n".utf8)
-    let read = (0...file.count).compactMap { try? SubtitleFile(Array(file.prefix($0)), language: "fr") }
+    let read = (0...file.count).compactMap { try? SubtitleFile(Array(file.prefix($0))) }
     #expect(read.count > 20 && read.allSatisfy { $0.webVTT.hasPrefix("WEBVTT\n\n00:01.000 --> ") })
   }
 }
