@@ -16,7 +16,7 @@ import Testing
   @Test func anyEncodingGivesTheSameBook() throws {
     let utf16 = Self.text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     let latin1 = Self.text.unicodeScalars.map { UInt8($0.value) }
-    for bytes in [[0xEF, 0xBB, 0xBF] + Self.text.utf8, [0xFF, 0xFE] + utf16, utf16, latin1] {
+    for bytes in [[0xEF, 0xBB, 0xBF] + Self.text.utf8, [0xFF, 0xFE] + utf16, latin1] {
       let file = try PriceBookFile(bytes, path: "p", encoding: nil)
       #expect(try file.json == JSON(parsing: Self.text) && (file.guessedEncoding != nil) == (bytes == latin1))
       #expect(file.version.summary[1] == ["DE", "EUR 7.99", "EUR 12.99", "EUR 17.99", "none", "Müller & Söhne GmbH"])

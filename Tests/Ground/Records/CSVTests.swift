@@ -46,16 +46,27 @@ import Testing
     #expect(latin.rows == wanted && latin.warnings.count == 1)
     #expect(try Reading("\u{FEFF}" + text).rows == wanted)
     #expect(try Reading([0xFF, 0xFE] + text.utf16.flatMap { [UInt8($0), 0] }).rows == wanted)
-    #expect(try Reading(text.utf16.flatMap { [0, UInt8($0)] }).rows == wanted)
+    let unmarked: [UInt8] = text.utf16.flatMap { [0, UInt8($0)] }
+    #expect(try Reading(unmarked).failure?.message.contains("--encoding") == true)
+    #expect(try Reading(unmarked, encoding: "utf-16be").rows == wanted)
     #expect(try Reading(Array("id,t\n1,".utf8) + [0xDF], encoding: "cp1251").rows == [cells("1", "Я")])
     #expect(try Reading(Array("id,t\n1,a\n2,".utf8) + [0xFF], encoding: "ascii").failure?.line == 3)
     #expect(try Reading(text, encoding: "nonsense").failure?.message.contains("--encoding") == true)
   }
 
-  @Test func oneBadByteDoesNotGarbleUTF8() throws {
-    let reading = try Reading(Array("id,title\n1,Été à Zürich\n2,caf".utf8) + [0xE9])
-    #expect(reading.rows.first == cells("1", "Été à Zürich"))
-    guard case .unreadable? = reading.rows.last?.last else { throw RecordFailure("the bad cell was read") }
+  @Test(arguments: [0, 1100])
+  func aBadByteInUTF8IsRefusedBeforeAnyRecord(fillerRows: Int) throws {
+    let filler = String(repeating: "3," + String(repeating: "a", count: 1000) + "\n", count: fillerRows)
+    let reading = try Reading(Array("id,title\n1,Été à Zürich\n\(filler)2,caf".utf8) + [0xE9])
+    #expect(reading.records.isEmpty && reading.failure?.line == fillerRows + 3)
+    #expect(reading.failure?.message.contains("not valid UTF-8") == true)
+  }
+
+  @Test func aLegacyEncodingThatShowsLateIsGuessedAndReported() throws {
+    let filler = String(repeating: "3," + String(repeating: "a", count: 1000) + "\n", count: 1100)
+    let title = "Le été où il a été très âgé à Noël"
+    let reading = try Reading(Array("id,title\n\(filler)2,".utf8) + title.unicodeScalars.map { UInt8($0.value) })
+    #expect(reading.rows.last == cells("2", .string(title)) && reading.warnings.count == 1)
   }
 
   @Test func charactersAndLineEndsMaySpanBlocks() throws {
@@ -65,7 +76,7 @@ import Testing
     #expect(try Reading(padded(block - 4) + "\n2,é").rows.last == cells("2", "é"))
     let japanese = Array((padded(block - 4) + "\n2,").utf8) + [0x83, 0x5C]
     #expect(try Reading(japanese, encoding: "SHIFT_JIS").rows.last == cells("2", "ソ"))
-    let wide = Array((padded(block / 2 - 4) + "\n2,🎬").utf16).withUnsafeBytes { Array($0) }
+    let wide = Array(("\u{FEFF}" + padded(block / 2 - 5) + "\n2,🎬").utf16).withUnsafeBytes { Array($0) }
     #expect(try Reading(wide).rows.last == cells("2", "🎬"))
   }
 
