@@ -21,9 +21,7 @@ using Zones = std::map<std::string, std::string>;
 
 std::atomic<bool> uses_fixed;
 
-std::string Bytes(std::initializer_list<unsigned char> bytes) {
-  return {bytes.begin(), bytes.end()};
-}
+std::string Bytes(std::initializer_list<unsigned char> bytes) { return {bytes.begin(), bytes.end()}; }
 
 /// The zones of the simulator's price books, from tzdata 2025b.
 Zones FixedZones() {
@@ -58,8 +56,7 @@ Zones SystemZones() {
   for (std::string line; std::getline(list, line);) {
     std::string kind, file, link;
     std::istringstream(line) >> kind >> file >> link;
-    if (kind != "Z" && kind != "L")
-      continue;
+    if (kind != "Z" && kind != "L") continue;
     std::ostringstream bytes;
     bytes << std::ifstream(folder + file, std::ios::binary).rdbuf();
     zones[kind == "Z" ? file : link] = bytes.str();
@@ -68,34 +65,29 @@ Zones SystemZones() {
 }
 
 const Zones &AllZones() {
-  static const Zones *zones =
-      new Zones(uses_fixed ? FixedZones() : SystemZones());
+  static const Zones *zones = new Zones(uses_fixed ? FixedZones() : SystemZones());
   return *zones;
 }
 
 class Source : public cctz::ZoneInfoSource {
-public:
+ public:
   explicit Source(const std::string &name) : bytes_(AllZones().at(name)) {}
-  size_t Read(void *target, size_t size) override {
-    return bytes_.read(static_cast<char *>(target), size).gcount();
-  }
+  size_t Read(void *target, size_t size) override { return bytes_.read(static_cast<char *>(target), size).gcount(); }
   int Skip(size_t size) override { return bytes_.ignore(size) ? 0 : -1; }
 
-private:
+ private:
   std::istringstream bytes_;
 };
 
 /// cctz needs no file for UTC.
 bool Load(const std::string &name, cctz::time_zone *zone) {
-  return (name == "UTC" || AllZones().count(name) != 0) &&
-         cctz::load_time_zone(name, zone);
+  return (name == "UTC" || AllZones().count(name) != 0) && cctz::load_time_zone(name, zone);
 }
 
-} // namespace
+}  // namespace
 
 cctz_extension::ZoneInfoSourceFactory cctz_extension::zone_info_source_factory =
-    [](const std::string &name,
-       const auto &) -> std::unique_ptr<cctz::ZoneInfoSource> {
+    [](const std::string &name, const auto &) -> std::unique_ptr<cctz::ZoneInfoSource> {
   return std::make_unique<Source>(name);
 };
 
@@ -109,14 +101,11 @@ bool czones_has(const char *name) {
 int64_t czones_offset(const char *name, int64_t moment) {
   cctz::time_zone zone;
   Load(name, &zone);
-  return zone.lookup(cctz::time_point<cctz::seconds>(cctz::seconds(moment)))
-      .offset;
+  return zone.lookup(cctz::time_point<cctz::seconds>(cctz::seconds(moment))).offset;
 }
 
 int64_t czones_moment(const char *name, int64_t local) {
   cctz::time_zone zone;
   Load(name, &zone);
-  return zone.lookup(cctz::civil_second(1970) + local)
-      .pre.time_since_epoch()
-      .count();
+  return zone.lookup(cctz::civil_second(1970) + local).pre.time_since_epoch().count();
 }
