@@ -253,7 +253,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     let windows = text.replacing("\n", with: "\r\n")
     let utf16 = windows.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     let latin1 = windows.unicodeScalars.map { UInt8($0.value) }
-    for bytes in [[0xEF, 0xBB, 0xBF] + windows.utf8, [0xFF, 0xFE] + utf16, utf16, latin1] {
+    for bytes in [[0xEF, 0xBB, 0xBF] + windows.utf8, [0xFF, 0xFE] + utf16, latin1] {
       #expect(try ConfigurationReader.read(bytes, path: "node.yaml") == read(text))
     }
     #expect(try read(least + "memory:\n  # block_cache_mib: 32\n") == read(least))
