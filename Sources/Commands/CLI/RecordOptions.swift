@@ -5,7 +5,8 @@ import Text
 
 extension OptionRule {
   public static let encoding = OptionRule(
-    name: "--encoding", value: "NAME", help: "FILE's encoding, such as WINDOWS-1252 (default: detected).")
+    name: "--encoding", value: "NAME", help: "The encoding of the text files, such as WINDOWS-1252 (default: detected)."
+  )
   public static let dateOrder = OptionRule(
     name: "--date-order", value: "dmy|mdy", help: "How FILE writes dates such as 03/04/2027.")
 }

@@ -17,6 +17,7 @@ extension Command {
         OptionRule(name: "--seconds", value: "N", help: "The segment duration (default: 4)."),
         OptionRule(name: "--segments", value: "N", help: "The most segments to play (default: 48)."),
         OptionRule(name: "--record", value: "FILE", help: "Writes each decision of Marquee's own rule as JSON."),
+        .encoding,
       ],
       notes:
         "TRACES is a file, or a directory of files, with a time in seconds and a rate in Mbit/s on each line,"
@@ -24,7 +25,7 @@ extension Command {
         + " SIZES is a directory with a file for each rendition, with one segment size in bytes on each line."
     ) { arguments in
       let (rates, segments) = try title(arguments)
-      let traces = try files(at: arguments.words[0], Trace.init)
+      let traces = try files(at: arguments.words[0], arguments, Trace.init)
       var rows = [["RULE", "QOE", "KBIT/S", "STALLED S", "CHANGES"]]
       var rules: [JSON] = []
       for rule in Rule.allCases {
@@ -54,7 +55,8 @@ extension Command {
       throw CommandFailure("--rates must be 1 to 8 increasing numbers, such as 300,750,1200")
     }
     // Names such as 300, 750 and 1200 do not sort by rate, but the renditions' sizes do.
-    let sizes = try files(at: arguments.words[1], SegmentSizes.init).sorted { $0.mean < $1.mean }.map(\.bytes)
+    let sizes = try files(at: arguments.words[1], arguments, SegmentSizes.init).sorted { $0.mean < $1.mean }.map(
+      \.bytes)
     let count = min(sizes.map(\.count).min() ?? 0, try arguments.integer("--segments", in: 2...100_000, default: 48))
     guard sizes.count == rates.count, count >= 2 else {
       throw CommandFailure(
@@ -65,12 +67,16 @@ extension Command {
   }
 
   /// Reads one file, or those of a directory in the order of their names, without what file managers leave there.
-  private static func files<Content>(at path: String, _ parse: (String) throws -> Content) throws -> [Content] {
+  private static func files<Content>(at path: String, _ arguments: Arguments, _ parse: (String) throws -> Content)
+    throws -> [Content]
+  {
     let names = Files.names(in: path).filter { !$0.hasPrefix(".") && !["Thumbs.db", "desktop.ini"].contains($0) }
     let paths = Files.isFolder(path) ? names.map { "\(path)/\($0)" } : [path]
     guard !paths.isEmpty else { throw CommandFailure("\(path) has no files") }
     return try paths.map { path in
-      do { return try parse(Files.decodedText(path).text) } catch let failure as TraceFailure {
+      let decoded = try Files.decodedText(path, encoding: arguments.text("--encoding"))
+      if let note = decoded.guessNote { Console.complain("warning: \(path): \(note)") }
+      do { return try parse(decoded.text) } catch let failure as TraceFailure {
         throw CommandFailure("\(path): \(failure)")
       }
     }

@@ -136,7 +136,8 @@ private enum LegalCommands {
   private static func publish(_ arguments: Arguments) throws -> CommandResult {
     let page = try page(arguments.words[0])
     let operation = arguments.has("--dry-run") ? LaunchService.previewLegalText : LaunchService.publishLegalText
-    let text = try operation.call(page.rawValue).upload(arguments.words[1], arguments)
+    let text = try operation.call(page.rawValue, query: ["encoding": arguments.text("--encoding")]).upload(
+      arguments.words[1], arguments)
     return CommandResult(text.json, lines: lines(of: text.value, page: page))
   }
 
@@ -147,7 +148,7 @@ private enum LegalCommands {
 
   /// All three are checked before one is published.
   private static func publishAll(_ arguments: Arguments) throws -> CommandResult {
-    let file = try LegalFile(path: arguments.words[1])
+    let file = try LegalFile(path: arguments.words[1], encoding: arguments.text("--encoding"))
     func send(_ operation: Operation<NoContent, LegalText>) throws -> [OperationCall<NoContent, LegalText>.Answer] {
       try file.parts.map {
         try operation.call($0.page.rawValue).upload($0.heading, bytes: Array($0.markdown.utf8), arguments)

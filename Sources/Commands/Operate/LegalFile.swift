@@ -26,7 +26,7 @@ struct LegalFile {
   let parts: [Part]
   let warnings: [String]
 
-  init(path: String, encoding: String? = nil) throws {
+  init(path: String, encoding: String?) throws {
     let decoded = try Files.decodedText(path, encoding: encoding, maxBytes: Self.maxBytes)
     do { parts = try Self.parts(of: decoded.text) } catch { throw CommandFailure("\(path) \(error). \(Self.rule)") }
     warnings = decoded.guessNote.map { ["warning: \($0)"] } ?? []

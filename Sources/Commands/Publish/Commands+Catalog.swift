@@ -167,7 +167,7 @@ extension Command {
       }
       return try CatalogImport(arguments).run()
     case (nil, let folder?):
-      if let option = CatalogImport.options.first(where: { arguments.has($0.name) }) {
+      if let option = CatalogImport.options.first(where: { $0.name != "--encoding" && arguments.has($0.name) }) {
         throw UsageFailure(message: "\(option.name) applies to FILE, not to --jellyfin")
       }
       return try LibraryImport.run(folder, arguments)

@@ -59,7 +59,7 @@ extension Command {
             name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
           OptionRule(name: "--in-place", help: "INPUT is in a folder that the nodes share; do not upload it."),
           OptionRule(name: "--dry-run", help: "Show INPUT's tracks and the estimated cost, and encode nothing."),
-          priority,
+          SubtitleEncoding.option, priority,
         ] + recipeOptions,
         notes:
           "INPUT is a file, an object in the cluster's bucket (s3://BUCKET/KEY or s3:KEY) or, with --in-place, an IMF"

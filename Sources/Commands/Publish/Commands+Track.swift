@@ -23,6 +23,7 @@ extension Command {
         options: [
           OptionRule(name: "--audio-map", value: "MAP", help: "The dub's channels in FILE, such as de=1-6."),
           OptionRule(name: "--in-place", help: "The dub is in a folder that the nodes share; do not upload it."),
+          SubtitleEncoding.option,
         ],
         notes:
           "FILE's extension tells subtitles from audio. TRACK is a language tag. For subtitles it may end in .forced or"
@@ -57,7 +58,8 @@ extension Command {
         guard source.location != .bucket else {
           throw UsageFailure(message: "subtitles must be a file on this machine")
         }
-        try await tracks.send(subtitles: source.path, as: name, isForNextEncode: false)
+        try await tracks.send(
+          subtitles: source.path, as: name, encoding: arguments.text("--encoding"), isForNextEncode: false)
       case .audio(let name):
         let job = try await tracks.start(dub: source, as: name, audioMap: audioMap)
         try await tracks.watch.wait(for: job, encoding: source.path)

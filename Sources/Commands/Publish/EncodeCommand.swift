@@ -19,6 +19,7 @@ struct EncodeCommand {
   /// Its name without the ending.
   private let stem: String
   private let wishes: EncodeRequest
+  private let subtitleEncoding: String?
   private let client: APIClient
   private var videoID: String { wishes.videoID }
 
@@ -35,6 +36,7 @@ struct EncodeCommand {
     wishes.rating = try Self.rating(arguments)
     wishes.publishes = arguments.has("--publish") ? true : nil
     self.wishes = wishes
+    subtitleEncoding = arguments.text("--encoding")
     client = try APIClient(arguments)
     try source.check()
   }
@@ -101,7 +103,7 @@ struct EncodeCommand {
       let removed = try await tracks.removedTracks()
       for file in beside?.subtitles ?? [] where tracks.accepts(file.path, as: .subtitles(file.track), removed: removed)
       {
-        try await tracks.send(subtitles: file.path, as: file.track, isForNextEncode: true)
+        try await tracks.send(subtitles: file.path, as: file.track, encoding: subtitleEncoding, isForNextEncode: true)
       }
       let job = try await source.createJob(wishes, after: upload, watch)
       status.say("job \(job.id); it continues if you exit; stop it with marquee job cancel")

@@ -38,6 +38,7 @@ final class LibraryImport {
   private let world: World
   private let replaces: Bool
   private let addsDrafts: Bool
+  private let encoding: String?
   private let status = StatusLine()
   /// The newest job of each upload, by the upload's id.
   private var jobs: [String: EncodeJob] = [:]
@@ -52,6 +53,7 @@ final class LibraryImport {
     self.world = world
     replaces = arguments.has("--replace")
     addsDrafts = arguments.has(Self.draftOption.name)
+    encoding = arguments.text("--encoding")
   }
 
   static func run(_ folder: String, _ arguments: Arguments) throws -> CommandResult {
@@ -63,7 +65,7 @@ final class LibraryImport {
       return kind
     }
     let client = arguments.has("--dry-run") ? nil : try APIClient(arguments)
-    let library = Library(Files.absolute(folder), kind: kind, on: LocalDisk())
+    let library = Library(Files.absolute(folder), kind: kind, encoding: arguments.text("--encoding"), on: LocalDisk())
     for note in library.notes { printLine("note: \(note.path): \(note.why)") }
     for problem in library.problems { printLine("\(problem.path): \(problem.why)") }
     if library.titles.isEmpty, library.problems.isEmpty {
@@ -222,8 +224,9 @@ final class LibraryImport {
       let file = subtitles.path
       guard tracks.accepts(file, as: .subtitles(track), removed: removed) else { continue }
       try await reporting(file) {
-        if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
-        var call = tracks.upload(file, as: track, isForNextEncode: true)
+        let encoding = try SubtitleEncoding(ofFile: file, named: encoding)
+        if let note = encoding.note { status.say("\(file): \(note)") }
+        var call = tracks.upload(file, as: track, encoding: encoding.name, isForNextEncode: true)
         call.body = try body(file)
         try await watch.sendRetrying(call, "the subtitles")
       }

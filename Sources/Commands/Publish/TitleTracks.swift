@@ -24,14 +24,17 @@ struct TitleTracks {
   }
 
   /// - Parameter isForNextEncode: they may belong to another cut than the published one.
-  func send(subtitles path: String, as track: SubtitleTrack, isForNextEncode: Bool) async throws {
-    let note = try track.encodingNote(ofFile: path)
-    try await watch.sendRetrying(upload(path, as: track, isForNextEncode: isForNextEncode), path)
-    watch.status.say("subtitles \(track.name) from \(path)" + (note.map { ": \($0)" } ?? ""))
+  func send(subtitles path: String, as track: SubtitleTrack, encoding: String?, isForNextEncode: Bool) async throws {
+    let encoding = try SubtitleEncoding(ofFile: path, named: encoding)
+    let call = upload(path, as: track, encoding: encoding.name, isForNextEncode: isForNextEncode)
+    try await watch.sendRetrying(call, path)
+    watch.status.say("subtitles \(track.name) from \(path)" + (encoding.note.map { ": \($0)" } ?? ""))
   }
 
-  func upload(_ path: String, as track: SubtitleTrack, isForNextEncode: Bool) -> OperationCall<NoContent, NoContent> {
-    let query = ["publish": isForNextEncode ? SubtitleFiles.nextEncode : nil]
+  func upload(_ path: String, as track: SubtitleTrack, encoding: String?, isForNextEncode: Bool) -> OperationCall<
+    NoContent, NoContent
+  > {
+    let query = ["encoding": encoding, "publish": isForNextEncode ? SubtitleFiles.nextEncode : nil]
     return SubtitleFiles.upload.call(videoID, track.name, query: query)
       .with(.file(absolutePath: path), type: "application/octet-stream")
   }

@@ -30,7 +30,10 @@ struct LanguageRoutes {
 
   private func add(_ request: WebRequest) async throws -> LanguageReport {
     let tag = try request.query.optional("language")?.text()
-    let file = try await reader.read(request, maxBytes: Translation.maxFileBytes) { try Translation($0, language: tag) }
+    let encoding = try request.query.optional("encoding")?.text(maxBytes: 40)
+    let file = try await reader.read(request, maxBytes: Translation.maxFileBytes) {
+      try Translation($0, language: tag, encoding: encoding)
+    }
     let name = "\(world.entropy.uuid()).json"
     try await brand.update(adding: [name: file.texts.apiJSON.utf8]) { record in
       record.languages[file.language] = name
@@ -62,7 +65,8 @@ extension LaunchService {
     query: [
       RouteField(
         "language", .string, isRequired: false, "The default is the file's target language.",
-        option: .named("--language", value: "TAG"))
+        option: .named("--language", value: "TAG")),
+      UploadedText.encodingField,
     ], answers: [(200, "It is offered."), unusable], maxBodyBytes: UInt64(Translation.maxFileBytes), body: .binary)
   public static let removeLanguage = Operation<NoContent, NoContent>(
     .delete, "/branding/languages/{language}", access: .operations, listener: .admin, name: "removeLanguage",

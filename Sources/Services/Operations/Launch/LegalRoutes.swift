@@ -21,8 +21,9 @@ struct LegalRoutes {
 
   private func upload(_ request: WebRequest, publishes: Bool) async throws -> LegalText {
     let page = try LegalPage(request: request.parameter("page"))
+    let encoding = try request.query.optional("encoding")?.text(maxBytes: 40)
     let text = try await reader.read(request, maxBytes: Markdown.maxBytes) {
-      try Markdown($0, keepsLineBreaks: page == .contact)
+      try Markdown($0, encoding: encoding, keepsLineBreaks: page == .contact)
     }
     let version = publishes ? try await publish(text, as: page) : nil
     return LegalText(version: version, markdown: text.source, html: text.html, warnings: text.warnings)
@@ -68,11 +69,12 @@ extension LaunchService {
   public static let publishLegalText = Operation<NoContent, LegalText>(
     .put, "/branding/legal/{page}", access: .operations, listener: .admin, name: "publishLegalText",
     summary: "Publishes a Markdown file as a page's next version, if it has changed.", command: ["legal", "publish"],
-    answers: [(200, "The page."), (400, "No such page."), unusable], maxBodyBytes: UInt64(Markdown.maxBytes),
+    query: [UploadedText.encodingField], answers: [(200, "The page."), (400, "No such page."), unusable],
+    maxBodyBytes: UInt64(Markdown.maxBytes),
     body: .binary)
   public static let previewLegalText = Operation<NoContent, LegalText>(
     .post, "/branding/legal/{page}/previews", access: .operations, listener: .admin, name: "previewLegalText",
     summary: "Renders a Markdown file without publishing it.",
-    answers: [(200, "The page."), (400, "No such page."), unusable],
+    query: [UploadedText.encodingField], answers: [(200, "The page."), (400, "No such page."), unusable],
     maxBodyBytes: UInt64(Markdown.maxBytes), body: .binary)
 }

@@ -4,6 +4,9 @@ import Text
 import Web
 
 struct UploadedText {
+  static let encodingField = RouteField(
+    "encoding", .string, isRequired: false, "The file's encoding, such as WINDOWS-1252. Default: detected.",
+    option: .named("--encoding", value: "NAME"))
   private static let otherFormats: [(start: [UInt8], name: String)] = [
     (Array("%PDF".utf8), "a PDF"), (Array("{\\rtf".utf8), "an RTF document"),
     ([0x50, 0x4B, 3, 4], "a ZIP archive or an office document"), ([0xD0, 0xCF, 0x11, 0xE0], "an office document"),

@@ -64,7 +64,7 @@ struct SubtitleExtractor {
   private func convert(_ source: SubtitleSource) async throws -> EmbeddedSubtitles.Track {
     var reason = "over 2 MiB"
     if let bytes = try await attempt.contents(of: source.file, maxBytes: Self.maxExtractedBytes) {
-      switch try await attempt.retrying({ try await attempt.context.subtitles.read(bytes, as: source.track) }) {
+      switch try await attempt.retrying({ try await attempt.context.subtitles.read(bytes) }) {
       case .success(let text) where text.webVTT.utf8.count <= SubtitleTrack.maxBytes:
         let file = try await attempt.results.add([UInt8](text.webVTT.utf8), type: PublishedFile.subtitlesType)
         let remarks = source.track.remarks(skippedCues: text.skippedCues)

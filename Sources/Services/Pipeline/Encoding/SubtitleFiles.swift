@@ -60,10 +60,10 @@ public final class SubtitleFiles {
 
   /// Converts a file on a worker thread.
   func read(
-    _ bytes: [UInt8], as track: SubtitleTrack, encoding: String? = nil
+    _ bytes: [UInt8], encoding: String? = nil
   ) async throws(WorkersRefused) -> Result<SubtitleFile, SubtitleFailure> {
     try await workers.run {
-      Result { () throws(SubtitleFailure) in try SubtitleFile(bytes, language: track.language, encoding: encoding) }
+      Result { () throws(SubtitleFailure) in try SubtitleFile(bytes, encoding: encoding) }
     }
   }
 
@@ -81,7 +81,7 @@ public final class SubtitleFiles {
         409, "subtitle-tracks", "Too many subtitle tracks",
         "A title can have at most \(Self.maxTracks). Remove one first.")
     }
-    guard let result = try? await read(bytes, as: track, encoding: encoding) else { throw busy }
+    guard let result = try? await read(bytes, encoding: encoding) else { throw busy }
     let file = try result.mapError { Self.unreadable($0.description) }.get()
     guard file.webVTT.utf8.count <= SubtitleTrack.maxBytes else {
       throw Self.unreadable("as WebVTT, the file is larger than the limit of 2 MiB")

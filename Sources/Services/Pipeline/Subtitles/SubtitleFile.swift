@@ -50,7 +50,7 @@ public struct SubtitleFile: Sendable {
 
   /// The format is recognised by the content.
   /// - Parameter encoding: the file's encoding, if the user names it.
-  public init(_ bytes: [UInt8], language _: Any? = nil, encoding: String? = nil) throws(SubtitleFailure) {
+  public init(_ bytes: [UInt8], encoding: String? = nil) throws(SubtitleFailure) {
     let isBinary = STLReader.recognises(bytes)
     let decoded = isBinary ? nil : try Self.decode(bytes, encoding: encoding)
     var list = if let decoded { try Self.cues(in: decoded.text) } else { try STLReader.cues(bytes) }
