@@ -35,7 +35,6 @@ public final class GossipRun {
         core.received([state], from: state.member.hostID, now: Instant(nanoseconds: 0), into: &ignored)
         ignored.removeAll(keepingCapacity: true)
       }
-      core.setProbing(true, now: Instant(nanoseconds: 0))
       return core
     }
     for index in members.indices { tick(index, after: Int64(simulation.random.below(Int(Self.tickNanoseconds)))) }
@@ -96,8 +95,7 @@ public final class GossipRun {
     event(&cores[index], Instant(nanoseconds: simulation.now), &directives)
     for directive in directives {
       switch directive {
-      case .send(let address, _, let states): send(NodeStates(states), from: index, to: address)
-      case .probe(let address, _, let message): send(message, from: index, to: address)
+      case .send(let address, _, let message): send(message, from: index, to: address)
       case .becameDead: deaths += 1
       case .becameAlive: revivals += 1
       case .memberChanged, .heardOf, .schemaEpoch: break

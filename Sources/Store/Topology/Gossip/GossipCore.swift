@@ -3,9 +3,7 @@
 // exponential arrivals, phi = 0.434 t / mean), or at once when its connection breaks. A node that was held up itself
 // has heard nobody meanwhile, and blames none of them (the idea of Lifeguard: Dadgar et al., 2018).
 //
-// From feature level 4, `Prober` decides what is sent, and only a node's own message shows that it is up. Below that
-// level, a node sends all states to a few others and monitors all nodes. A node then also counts as up when others
-// bring a second heartbeat that is newer than the first they brought.
+// `Prober` decides what is sent, and only a node's own message shows that it is up.
 //
 // No node becomes a member, or moves, on others' word alone: it is sent this node's state, and answers for itself.
 
@@ -17,8 +15,6 @@ public struct GossipCore: Core {
     public var intervalMilliseconds: Int64 = 500
     /// 4.6 s of silence where heartbeats come every half second.
     var phiThreshold = 4.0
-    /// How many others hear from a node each interval, seeds not counted.
-    var fanout = 3
     /// Further members are not taken in: each costs memory, and tokens on the ring.
     public var maxMembers = 8_192
 
@@ -26,10 +22,8 @@ public struct GossipCore: Core {
   }
 
   public enum Directive: Equatable {
-    /// Send these states (`NodeState.encode`) to a node's internode address, where a connection may be yet to be made.
-    case send(address: String, port: UInt16, [NodeState])
-    /// The same for a message with a `Probe`.
-    case probe(address: String, port: UInt16, NodeStates)
+    /// Send this to a node's internode address, where a connection may be yet to be made.
+    case send(address: String, port: UInt16, NodeStates)
     /// A node has spoken for the first time, or its address, place or tokens are new.
     case memberChanged(Member)
     /// Others speak of a node that has never spoken itself.
@@ -47,8 +41,7 @@ public struct GossipCore: Core {
   public var seeds: [(address: String, port: UInt16)]
   public private(set) var local: NodeState
   var peers = PeerTable()
-  /// Nil below feature level 4.
-  private var prober: Prober?
+  private var prober = Prober()
   /// States of strangers that there was no room for.
   public private(set) var refusedStates: UInt64 = 0
   private var lastTick: Instant?
@@ -82,24 +75,17 @@ public struct GossipCore: Core {
     return ahead.max { ($0.value.state.schemaEpoch, $1.key) < ($1.value.state.schemaEpoch, $0.key) }?.key
   }
 
-  /// This node's own state, in the form that the cluster's level allows.
-  public var greeting: NodeStates { prober == nil ? NodeStates([local]) : view.message(wantsReply: false) }
+  /// This node's own state.
+  public var greeting: NodeStates { view.message(wantsReply: false) }
 
   private var view: Prober.View { Prober.View(local: local, peers: peers) }
-
-  /// - Parameter isProbing: whether the cluster has reached feature level 4.
-  public mutating func setProbing(_ isProbing: Bool, now: Instant) {
-    guard isProbing != (prober != nil) else { return }
-    prober = isProbing ? Prober() : nil
-    if !isProbing { for hostID in peers.live { beginMonitoring(hostID, now: now) } }
-  }
 
   private mutating func beginMonitoring(_ hostID: UUID, now: Instant) {
     peers[hostID]?.lastHeard = now
     peers[hostID]?.meanMilliseconds = Double(configuration.intervalMilliseconds)
   }
 
-  private var monitored: [UUID] { prober?.neighbours.monitored ?? peers.all.keys.sorted() }
+  private var monitored: [UUID] { prober.neighbours.monitored }
 
   /// Tells the others of a new epoch, that this node leaves, or how much it stores.
   public mutating func setLocal(schemaEpoch: UInt32? = nil, isLeaving: Bool? = nil, loadBytes: Int64? = nil) {
@@ -133,39 +119,11 @@ public struct GossipCore: Core {
     var targets = missingSeeds
     // One is enough where others are there to ask: a seed is no busier than other nodes.
     if peers.count > 0, targets.count > 1 { targets = [targets[generator.below(targets.count)]] }
-    guard prober != nil else { return sendAllStates(to: targets, random: &generator, into: &directives) }
-    for hostID in withProber({ $0.chooseNeighbours($1) }) ?? [] { beginMonitoring(hostID, now: now) }
+    for hostID in prober.chooseNeighbours(view) { beginMonitoring(hostID, now: now) }
     for seed in targets {
-      directives.append(.probe(address: seed.address, port: seed.port, view.message(wantsReply: true)))
+      directives.append(.send(address: seed.address, port: seed.port, view.message(wantsReply: true)))
     }
-    withProber { $0.tick($1, now: now, random: &generator, into: &directives) }
-  }
-
-  @discardableResult
-  private mutating func withProber<Value>(_ body: (inout Prober, Prober.View) -> Value) -> Value? {
-    guard var changed = prober.take() else { return nil }
-    defer { prober = changed }
-    return body(&changed, view)
-  }
-
-  private func sendAllStates(
-    to seeds: [(address: String, port: UInt16)], random generator: inout SeededGenerator,
-    into directives: inout [Directive]
-  ) {
-    var targets = seeds
-    let own = local.member
-    var others = peers.all.values.map(\.state.member).sorted { $0.hostID < $1.hostID }.filter {
-      // One of before may have had this node's address.
-      !$0.hasAddress(of: own)
-    }
-    for _ in 0..<min(configuration.fanout, others.count) {
-      let chosen = others.remove(at: generator.below(others.count))
-      if !targets.contains(where: { $0.address == chosen.address && $0.port == chosen.internodePort }) {
-        targets.append((chosen.address, chosen.internodePort))
-      }
-    }
-    let all = states
-    for target in targets { directives.append(.send(address: target.address, port: target.port, all)) }
+    prober.tick(view, now: now, random: &generator, into: &directives)
   }
 
   private var missingSeeds: [(address: String, port: UInt16)] {
@@ -185,7 +143,7 @@ public struct GossipCore: Core {
     for hostID in monitored {
       if let heard = peers[hostID]?.lastHeard { peers[hostID]?.lastHeard = heard + late }
     }
-    prober?.postpone(by: late)
+    prober.postpone(by: late)
   }
 
   private mutating func suspect(now: Instant, into directives: inout [Directive]) {
@@ -196,14 +154,14 @@ public struct GossipCore: Core {
         declareDown(hostID, into: &directives)
       }
     }
-    for hostID in prober?.takeSilentSuspects(now: now) ?? [] { declareDown(hostID, into: &directives) }
+    for hostID in prober.takeSilentSuspects(now: now) { declareDown(hostID, into: &directives) }
   }
 
   private mutating func declareDown(_ hostID: UUID, into directives: inout [Directive]) {
     guard peers[hostID]?.isAlive == true else { return }
     peers[hostID]?.isAlive = false
     directives.append(.becameDead(hostID: hostID))
-    withProber { $0.lost(hostID, $1, into: &directives) }
+    prober.lost(hostID, view, into: &directives)
   }
 
   /// A message came from another node.
@@ -212,12 +170,10 @@ public struct GossipCore: Core {
   ) {
     received(message.states, from: sender, now: now, into: &directives)
     guard peers[sender]?.hasSpoken == true else { return }
-    // A node that does not know the cluster's level yet expects heartbeats from all. Conversely, this node may be one.
-    if message.probe?.wantsReply ?? (prober != nil) {
-      view.send(view.message(wantsReply: false), to: [sender], into: &directives)
-    }
+    // A new node of the previous release sends no probe until it has received one.
+    if message.probe?.wantsReply ?? true { view.send(greeting, to: [sender], into: &directives) }
     guard let probe = message.probe else { return }
-    withProber { $0.received(probe, about: message.states, from: sender, $1, now: now, into: &directives) }
+    prober.received(probe, about: message.states, from: sender, view, now: now, into: &directives)
   }
 
   /// States came from another node.
@@ -241,7 +197,7 @@ public struct GossipCore: Core {
       }
       if state.isNewer(than: known.state) {
         update(state, known: known, isDirect: hostID == sender, now: now, into: &directives)
-      } else if prober != nil, hostID == sender {
+      } else if hostID == sender {
         heardAgain(state, known: known, now: now, into: &directives)
       }
     }
@@ -254,7 +210,7 @@ public struct GossipCore: Core {
     guard state.generation == known.state.generation else {
       // Its clock was set back. It takes a higher generation when it sees this one.
       let reminder = NodeStates([known.state], probe: Probe())
-      return directives.append(.probe(address: state.member.address, port: state.member.internodePort, reminder))
+      return directives.append(.send(address: state.member.address, port: state.member.internodePort, reminder))
     }
     var merged = state
     merged.version = known.state.version
@@ -272,7 +228,7 @@ public struct GossipCore: Core {
     let isAlive = isDirect && !state.isLeaving
     peers[hostID] = GossipPeer(
       state: state, isAlive: isAlive, lastHeard: now, meanMilliseconds: Double(configuration.intervalMilliseconds),
-      hasHearsay: !isDirect, hasSpoken: isDirect)
+      hasSpoken: isDirect)
     directives.append(isDirect ? .memberChanged(state.member) : .heardOf(state.member))
     if isAlive { directives.append(.becameAlive(hostID: hostID)) }
     directives.append(.schemaEpoch(state.schemaEpoch, hostID: hostID))
@@ -292,18 +248,19 @@ public struct GossipCore: Core {
     guard isDirect || !known.hasSpoken || state.member == known.state.member else {
       // Where it lives it says itself, to all who live; where both have moved meanwhile, one must find the other.
       let place = state.member
-      if !known.isAlive { directives.append(.send(address: place.address, port: place.internodePort, [local])) }
+      if !known.isAlive {
+        directives.append(.send(address: place.address, port: place.internodePort, NodeStates([local])))
+      }
       return
     }
     var peer = known
     peer.state = state
     // That it stops, too: else it falls silent.
     if !isDirect { peer.state.isLeaving = known.state.isLeaving && state.generation == known.state.generation }
-    if isDirect || prober == nil {
+    if isDirect {
       if state.isNewer(than: known.state) || !known.isAlive { noteHeartbeat(of: &peer, now: now) }
-      peer.isAlive = !peer.state.isLeaving && (known.isAlive || isDirect || known.hasHearsay)
-      peer.hasHearsay = !peer.isAlive && !isDirect
-      prober?.heard(from: hostID)
+      peer.isAlive = !peer.state.isLeaving
+      prober.heard(from: hostID)
     } else if state.generation == known.state.generation {
       // Only its own heartbeats count, so that no claim can outrun them.
       peer.state.version = known.state.version
@@ -340,7 +297,7 @@ public struct GossipCore: Core {
     let minMeanMilliseconds = Double(configuration.intervalMilliseconds) / 2
     for (hostID, peer) in peers.all {
       try mustHold(peer.state.member.hostID == hostID, "\(peer) under the name of \(hostID)")
-      try mustHold(!peer.isAlive || !peer.state.isLeaving && !peer.hasHearsay, "alive, and not: \(peer)")
+      try mustHold(!peer.isAlive || !peer.state.isLeaving, "alive, and not: \(peer)")
       try mustHold(peer.meanMilliseconds >= minMeanMilliseconds, "heartbeats faster than they are sent: \(peer)")
     }
   }

@@ -58,7 +58,7 @@ public struct NodeStates: ByteCodable, Equatable, Sendable {
   static let maxStates = 10_000
 
   public var states: [NodeState]
-  /// Nodes that do not support feature level 4 refuse a message that has one.
+  /// A message without one is answered with the receiver's state.
   public var probe: Probe?
 
   public init(_ states: [NodeState], probe: Probe? = nil) {

@@ -8,8 +8,6 @@ struct GossipPeer {
   var lastHeard: Instant
   /// A running mean of the time between heartbeats.
   var meanMilliseconds: Double
-  /// Others brought a heartbeat since it was last believed dead; a second one makes it alive.
-  var hasHearsay = false
   /// It has said something itself, in this life of ours or an earlier one.
   var hasSpoken = true
 }

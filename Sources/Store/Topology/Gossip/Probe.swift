@@ -1,4 +1,4 @@
-// What a gossip message carries besides states, from feature level 4.
+// What a gossip message carries besides states.
 
 import Base
 

@@ -1,4 +1,4 @@
-// Decides what a node sends from feature level 4, so that its work does not grow with the cluster.
+// Decides what a node sends, so that its work does not grow with the cluster.
 //
 // - It pings the two nodes that it monitors (`Neighbours`), and a few of those that are down.
 // - A monitor that loses a node floods that news over the neighbours' links. Every receiver pings the suspect itself,
@@ -49,7 +49,7 @@ struct Prober {
     func send(_ message: NodeStates, to hostIDs: [UUID], into directives: inout [Directive]) {
       // An earlier member may have had this node's address.
       for case let member? in hostIDs.map({ peers[$0]?.state.member }) where !member.hasAddress(of: local.member) {
-        directives.append(.probe(address: member.address, port: member.internodePort, message))
+        directives.append(.send(address: member.address, port: member.internodePort, message))
       }
     }
   }

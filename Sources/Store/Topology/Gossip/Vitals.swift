@@ -68,9 +68,8 @@ public struct Vitals: Equatable, Sendable {
   public var levelWaitSeconds: UInt32 = 0
   public var recovery = Recovery()
   public var endpoints = Endpoints()
-  /// Since 1970; 0 if it has not crashed. It needs `FeatureGate.crashNotices`.
+  /// Since 1970; 0 if it has not crashed.
   public var lastCrashSeconds: Int64 = 0
-  /// These four need `FeatureGate.diskNotices`.
   public var disk = Disk.working
   public var isLoopSlow = false
   public var isLogBlocked = false
@@ -110,8 +109,7 @@ extension Vitals: ByteCodable {
     isClockRefused = try reader.flag()
     rows = Rows(rawValue: try reader.uint8()) ?? .rebuilding
     log = Log(rawValue: try reader.uint8()) ?? .unled
-    if reader.remaining >= 4 { levelWaitSeconds = try reader.uint32() }
-    if reader.isAtEnd { return }
+    levelWaitSeconds = try reader.uint32()
     recovery.isBehind = try reader.flag()
     recovery.repairedSeconds = try reader.seconds()
     recovery.hintSeconds = try reader.seconds()

@@ -15,21 +15,6 @@ import Testing
 
   func at(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
 
-  /// A third node still tells of one that has been dead for long: one heartbeat, however new, is not enough.
-  @Test func whatOthersSayMakesANodeAliveOnlyWhenItsHeartbeatGoesOn() {
-    var core = GossipCore(local: state(1), seeds: [])
-    var directives: [GossipCore.Directive] = []
-    core.restore(state(2).member, now: at(0))
-    var other = state(2)
-    let third = state(3).member.hostID
-    for round in 1...20 { core.received([other], from: third, now: at(Int64(round) * 500), into: &directives) }
-    #expect(!core.isAlive(other.member.hostID))
-    #expect(!directives.contains(.becameAlive(hostID: other.member.hostID)))
-    other.version += 1
-    core.received([other], from: third, now: at(11_000), into: &directives)
-    #expect(core.isAlive(other.member.hostID))
-  }
-
   @Test func aStrangerOfWhomOthersTellIsAMemberWhenItSpeaks() {
     var core = GossipCore(local: state(1), seeds: [])
     var directives: [GossipCore.Directive] = []
@@ -57,7 +42,6 @@ import Testing
     #expect(found("its own peer") { $0.peers[state(1).member.hostID] = $0.peers[id] })
     #expect(found("under the name") { $0.peers[id]?.state = state(3) })
     #expect(found("alive, and not") { $0.peers[id]?.state.isLeaving = true })
-    #expect(found("alive, and not") { $0.peers[id]?.hasHearsay = true })
     #expect(found("heartbeats faster") { $0.peers[id]?.meanMilliseconds = 0 })
     #expect(found("members, over") { $0.configuration.maxMembers = 0 })
   }
@@ -84,7 +68,9 @@ import Testing
     var core = GossipCore(local: state(2), seeds: [("127.0.0.1", 7000), ("127.0.0.2", 7000)])
     var directives: [GossipCore.Directive] = []
     core.tick(now: at(0), random: 1, into: &directives)
-    #expect(directives == [.send(address: "127.0.0.1", port: 7000, [core.local])])
+    var ping = core.greeting
+    ping.probe?.wantsReply = true
+    #expect(directives == [.send(address: "127.0.0.1", port: 7000, ping)])
   }
 
   @Test func aNewNodeIsAMemberAndAlive() {
@@ -101,18 +87,15 @@ import Testing
   @Test func silenceIsSuspectedAndAHeartbeatForgives() {
     var core = GossipCore(local: state(1), seeds: [])
     var directives: [GossipCore.Directive] = []
-    var other = state(2)
+    let other = state(2)
     core.received([other], from: other.member.hostID, now: at(0), into: &directives)
-    directives = []
+    core.tick(now: at(0), random: 1, into: &directives)
     for round in 1...8 as ClosedRange<Int64> { core.tick(now: at(round * 500), random: 1, into: &directives) }
     #expect(core.isAlive(other.member.hostID))
     for round in 9...10 as ClosedRange<Int64> { core.tick(now: at(round * 500), random: 1, into: &directives) }
     #expect(!core.isAlive(other.member.hostID))
     directives = []
     core.received([other], from: other.member.hostID, now: at(20_001), into: &directives)
-    #expect(directives.isEmpty, "an old heartbeat proves nothing")
-    other.version = 1
-    core.received([other], from: other.member.hostID, now: at(20_002), into: &directives)
     #expect(directives.contains(.becameAlive(hostID: other.member.hostID)))
   }
 
@@ -145,10 +128,10 @@ import Testing
     for number in 2...40 as ClosedRange<UInt64> {
       core.received([state(number)], from: state(number).member.hostID, now: at(0), into: &directives)
     }
-    #expect(targets().count == 3)
-    // One that is away is looked for, one at a time.
+    #expect(targets().count == 2, "its two neighbours")
+    // Those that are down are looked for: each as a member, and one at a time as a seed.
     for number in 2...3 as ClosedRange<UInt64> { core.connectionLost(state(number).member.hostID, into: &directives) }
-    #expect(targets().count <= 4 && !Set(targets()).isDisjoint(with: ["127.0.0.2", "127.0.0.3"]))
+    #expect(targets().count <= 5 && !Set(targets()).isDisjoint(with: ["127.0.0.2", "127.0.0.3"]))
   }
 
   /// Both have moved while neither ran: each hears of the other's new place from a third node.
@@ -160,7 +143,7 @@ import Testing
     moved.member.address = "127.0.0.22"
     moved.version = 1
     core.received([moved], from: state(3).member.hostID, now: at(1), into: &directives)
-    #expect(directives == [.send(address: "127.0.0.22", port: 7000, [core.local])])
+    #expect(directives == [.send(address: "127.0.0.22", port: 7000, NodeStates([core.local]))])
     #expect(core.state(of: moved.member.hostID)?.member.address == "127.0.0.2")
     directives = []
     core.received([moved], from: moved.member.hostID, now: at(2), into: &directives)
@@ -211,12 +194,11 @@ import Testing
     #expect(directives == [.schemaEpoch(7, hostID: other.member.hostID)])
   }
 
-  /// Node 1 at feature level 4, which has heard nodes 2 to 9.
+  /// Node 1, which has heard nodes 2 to 9.
   func probingCore() -> GossipCore {
     var core = GossipCore(local: state(1), seeds: [])
     var directives: [GossipCore.Directive] = []
     for other in (2...9).map(state) { core.received([other], from: other.member.hostID, now: at(0), into: &directives) }
-    core.setProbing(true, now: at(0))
     core.tick(now: at(0), random: 1, into: &directives)
     return core
   }
@@ -230,7 +212,7 @@ import Testing
     core.received(news, from: state(3).member.hostID, now: at(0), into: &directives)
     #expect(
       directives.contains {
-        if case .probe("127.0.0.2", _, let sent) = $0 { sent.probe?.wantsReply == true } else { false }
+        if case .send("127.0.0.2", _, let sent) = $0 { sent.probe?.wantsReply == true } else { false }
       })
     directives = []
     core.received(news, from: state(4).member.hostID, now: at(1), into: &directives)
@@ -240,7 +222,7 @@ import Testing
     #expect(core.isAlive(suspect) == answers)
   }
 
-  @Test func fromLevelFourOnlyANodeItselfShowsThatItIsUp() {
+  @Test func onlyANodeItselfShowsThatItIsUp() {
     var core = probingCore()
     var directives: [GossipCore.Directive] = []
     var other = state(2)
@@ -261,7 +243,7 @@ import Testing
     var restarted = GossipCore(local: earlier, seeds: [])
     var directives: [GossipCore.Directive] = []
     core.received(restarted.greeting, from: earlier.member.hostID, now: at(1), into: &directives)
-    for case .probe(_, _, let message) in directives {
+    for case .send(_, _, let message) in directives {
       restarted.received(message, from: state(1).member.hostID, now: at(2), into: &directives)
     }
     #expect(restarted.local.generation == 2)

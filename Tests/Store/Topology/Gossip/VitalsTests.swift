@@ -8,19 +8,15 @@ import Testing
     try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in try Vitals(from: &reader) }
   }
 
-  @Test func olderReleasesSendLessAndNewerOnesMore() throws {
+  @Test func whatIsUnsetIsLeftOutAndNewerReleasesMaySendMore() throws {
     var vitals = Vitals(isClockRefused: true, rows: .rebuilding)
-    let oldest = vitals
     vitals.levelWaitSeconds = 9
-    let older = vitals
     vitals.recovery.isBehind = true
     vitals.recovery.repairedSeconds = 1
     vitals.recovery.hintSeconds = 2
     vitals.recovery.batchSeconds = 3
     vitals.recovery.loss = 4
     vitals.recovery.acknowledgedLoss = .max
-    #expect(try read(Array(vitals.encoded.prefix(11))) == oldest)
-    #expect(try read(Array(vitals.encoded.prefix(15))) == older)
     #expect(try read(vitals.encoded) == vitals)
     vitals.endpoints = Vitals.Endpoints(driverAddress: "10.0.0.1", mediaPort: 7001)
     #expect(try read(vitals.encoded) == vitals)
