@@ -13,7 +13,7 @@ public struct Workload: Hashable, Sendable {
   public static let maxShares = 1000
   /// CQL clients without a service level.
   @inlinable public static var outside: Workload { Workload(.outside) }
-  /// Reads that a node makes for no single request, and those that come from older nodes.
+  /// Reads that a node makes for no single request.
   @inlinable public static var unspecified: Workload { Workload(.browsing) }
 
   /// A hash of the service level's name; 0 for none.

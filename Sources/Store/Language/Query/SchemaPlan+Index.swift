@@ -40,10 +40,6 @@ extension SchemaPlan {
     let target = try target(given.function, of: column)
     var index = Index(name: statement.name ?? "", kind: kind, column: column.name, target: target, options: options)
     if kind == .sasi { try checkSASI(index, column) } else { try check(options, kind, column, target) }
-    let level = context.cluster.level
-    if case .vector = column.type, column.kind == .static, !level.allows(.indexPlans) {
-      throw .invalid(FeatureGate.indexPlans.level.refusal(of: "A vector index on a static column", at: level))
-    }
     if kind != .legacy { index.options["class_name"] = statement.className }
     return SchemaChange(
       keyspace: keyspace, table: table.name, isConditional: statement.ifNotExists, .createIndex(index))

@@ -24,8 +24,6 @@ public struct IndexLookup: Equatable, Sendable {
   public static let maxLimit = 4_096
   public static let maxOtherTerms = 7
   public static let maxFingerprints = 1 << 18
-  /// For a range of terms from a release before feature level 5, which sends no `maxEntries`.
-  private static let defaultMaxEntries = 100_000
 
   public var table: UUID
   public var incarnation: UInt32
@@ -42,9 +40,6 @@ public struct IndexLookup: Equatable, Sendable {
   public var isMajorityRead = false
   /// As `ReadCommand.workload`.
   public var workload = Workload.unspecified
-
-  // Releases before feature level 5 neither send nor read the rest.
-
   /// A row must have entries with these terms too. Only for a single term, read forwards.
   public var otherTerms: [OtherTerm] = []
   /// A range of terms, or a vector search on disk, is unselective if it needs more entries than this.
@@ -53,8 +48,6 @@ public struct IndexLookup: Equatable, Sendable {
   public var fingerprints: [UInt32]?
   /// As `ReadCommand.nowInSeconds`. A vector search passes over what has expired by then.
   public var nowInSeconds: Int64 = 0
-  /// Whether the coordinator asks again after an answer that `isLoading`.
-  public private(set) var isRepeatable = true
 
   public init(_ indexer: Indexer, tokens: TokenRange = .all, terms: Terms, positions: [ClusteringRange], limit: Int) {
     table = indexer.table.id
@@ -109,7 +102,8 @@ extension IndexLookup: ByteCodable {
     writer.count(limit)
     writer.flag(isMajorityRead)
     workload.encode(to: &writer)
-    writer.flag(isRepeatable)
+    // The previous release reads here that the coordinator asks again after an answer that `isLoading`.
+    writer.flag(true)
     writer.int64(nowInSeconds)
     writer.varint(UInt64(maxEntries))
     writer.list(otherTerms) { writer, other in
@@ -139,14 +133,9 @@ extension IndexLookup: ByteCodable {
     }
     isReversed = try reader.flag()
     limit = max(1, try reader.count(max: Self.maxLimit))
-    if !reader.isAtEnd { isMajorityRead = try reader.flag() }
-    if !reader.isAtEnd { workload = try Workload(from: &reader) }
-    guard !reader.isAtEnd else {
-      isRepeatable = false
-      if case .between = terms { maxEntries = Self.defaultMaxEntries }
-      return
-    }
-    isRepeatable = try reader.flag()
+    isMajorityRead = try reader.flag()
+    workload = try Workload(from: &reader)
+    _ = try reader.flag()
     nowInSeconds = try reader.int64()
     maxEntries = Int(clamping: try reader.varint())
     for _ in 0..<(try reader.count(max: Self.maxOtherTerms)) {

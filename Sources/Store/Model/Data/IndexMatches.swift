@@ -65,8 +65,6 @@ extension IndexMatches: ByteCodable {
     for _ in 0..<(try reader.count(max: IndexLookup.maxLimit)) {
       entries.append(IndexEntry(key: try reader.lengthPrefixed(), value: try reader.lengthPrefixed()))
     }
-    // Releases before feature level 5 end here.
-    guard !reader.isAtEnd else { return }
     isLoading = try reader.flag()
     entriesRead = Int(try reader.uint32())
   }

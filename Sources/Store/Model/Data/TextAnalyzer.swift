@@ -61,10 +61,4 @@ extension Index {
     let normalizing = hasAnalyzer("NonTokenizingAnalyzer") ? ["normalize_lowercase", "normalize_uppercase"] : []
     return Self.sasiOptions + ["case_sensitive"] + normalizing
   }
-
-  /// The lowest feature level at which all nodes make the same entries for it.
-  var level: FeatureLevel {
-    let hasNewOption = options.keys.contains { !Self.sasiOptions.contains($0) && $0 != "case_sensitive" }
-    return kind == .sasi && (splitsText || hasNewOption) ? FeatureGate.textAnalyzers.level : FeatureGate.indexes.level
-  }
 }

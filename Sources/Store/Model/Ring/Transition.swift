@@ -153,7 +153,7 @@ public struct Transition: Hashable, Sendable {
 
 extension Transition {
   static let maxHosts = 10_000
-  /// Set in the step's byte if `resumes` and `addition` follow, which needs feature level 4.
+  /// Set in the step's byte if `resumes` and `addition` follow.
   private static let extendedFlag: UInt8 = 0x80
 
   public func encode(to writer: inout ByteWriter) {

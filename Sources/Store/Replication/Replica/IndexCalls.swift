@@ -98,7 +98,7 @@ public final class IndexCalls: LookupTransport {
 
   private func resume(_ search: Search) {
     let now = queue.clock.now
-    if search.steps.isLoading, search.lookup.isRepeatable, now >= search.began + queue.timeout / 2 {
+    if search.steps.isLoading, now >= search.began + queue.timeout / 2 {
       return finishLater(search, .success(.loading))
     }
     let workload = search.lookup.workload

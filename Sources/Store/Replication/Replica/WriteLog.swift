@@ -65,7 +65,7 @@ public final class WriteLog {
   public func noteDefinitions() {
     guard isActive else { return }
     pending.append(cluster(), seconds: nowSeconds())
-    if spool.isOn, cluster().level.allows(.backupHistories) {
+    if spool.isOn {
       let current = quorums()
       if current != loggedQuorums { pending.append(current, epoch: cluster().epoch, seconds: nowSeconds()) }
       loggedQuorums = current

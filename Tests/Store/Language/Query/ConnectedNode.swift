@@ -12,14 +12,13 @@ struct ConnectedNode {
   let metadata: Metadata
   let peers: Peers
 
-  init(_ member: Member, of members: [Member], on net: TestNet, level: FeatureLevel) throws {
+  init(_ member: Member, of members: [Member], on net: TestNet) throws {
     world = net.world(address: member.address, seed: UInt64(member.tokens[0]))
-    let cluster = ClusterMetadata(epoch: 1, schema: Schema(keyspaces: [:]), level: level)
+    let cluster = ClusterMetadata(epoch: 1, schema: Schema(keyspaces: [:]))
     metadata = Metadata(
       snapshot: ClusterSnapshot(clusterName: "c", localHostID: member.hostID, cluster: cluster, members: members))
     let hello = Hello(clusterName: "c", hostID: member.hostID, epoch: 1, address: member.address, port: 7000)
     peers = Peers(world: world, identity: hello, owner: .nobody)
-    peers.level = level
     try peers.listen(Endpoint(member.address, 7000))
     for other in members {
       metadata.setAlive(other.hostID, true)

@@ -64,10 +64,9 @@ private final class Run {
     var nodes = 3
     /// Whether writes reach only a quorum.
     var diverges = true
-    var level = FeatureLevel.newest
     var vectorBytes = 1 << 24
 
-    var description: String { "\(partitions) by \(rowsPerPartition), \(nodes) nodes, level \(level), \(diverges)" }
+    var description: String { "\(partitions) by \(rowsPerPartition), \(nodes) nodes, \(diverges)" }
   }
 
   private struct Predicate {
@@ -96,7 +95,7 @@ private final class Run {
     let indexes = ["c", "s", "a", "b", "rare", "u", "w", "tags"].map { "CREATE INDEX ON t (\($0)) USING 'sai'" }
     let vectors = "CREATE INDEX ON t (e) USING 'sai' WITH OPTIONS = {'similarity_function': 'euclidean'}"
     cluster = try IndexedCluster(
-      [table, vectors] + indexes, nodes: shape.nodes, level: shape.level, vectorBytes: shape.vectorBytes)
+      [table, vectors] + indexes, nodes: shape.nodes, vectorBytes: shape.vectorBytes)
     var statements: [String] = []
     for p in 0..<shape.partitions {
       statements.append(update(["s"], p: p, c: nil, ttl: 0))
@@ -230,7 +229,7 @@ private final class Run {
   @Test(arguments: [
     Run.Shape(partitions: 25, rowsPerPartition: 4, share: 40),
     Run.Shape(partitions: 30, rowsPerPartition: 4, share: 20, diverges: false),
-    Run.Shape(partitions: 26, rowsPerPartition: 4, share: 8, level: FeatureLevel(4)),
+    Run.Shape(partitions: 26, rowsPerPartition: 4, share: 8),
     Run.Shape(partitions: 60, rowsPerPartition: 8, share: 14, nodes: 5),
     Run.Shape(partitions: 3, rowsPerPartition: 300, share: 8, vectorBytes: 60_000),
     Run.Shape(partitions: 12, rowsPerPartition: 500, share: 5),

@@ -125,8 +125,6 @@ import Testing
     let order = "ORDER BY e ANN OF [0, 0] LIMIT 4"
     #expect(cluster.rows("SELECT p, c FROM t \(order)", at: .quorum) == ["0|1", "0|2", "1|null", "2|1"])
     #expect(cluster.rows("SELECT p, c FROM t WHERE v = 2 \(order)", at: .quorum) == ["0|2", "2|2"])
-    let old = try IndexedCluster([table], level: FeatureLevel(4))
-    #expect(old.bed.error(Self.byDistance).contains("needs feature level 5"))
   }
 
   @Test(arguments: ["NaN", "Infinity", "-Infinity"]) func anIndexedVectorMustBeFinite(element: String) throws {

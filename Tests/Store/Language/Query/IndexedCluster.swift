@@ -14,12 +14,11 @@ final class IndexedCluster {
   let data: ReplicatedData
   let bed: TestBed
 
-  init(_ schema: [String], nodes: Int = 3, level: FeatureLevel = .newest, vectorBytes: Int = 1 << 24) throws {
+  init(_ schema: [String], nodes: Int = 3, vectorBytes: Int = 1 << 24) throws {
     var options = StoreOptions()
     options.vectorBytes = vectorBytes
     data = try ReplicatedData(options, nodes: nodes)
     bed = TestBed(keyspace: nil, data: data)
-    bed.changer.change(SchemaChange(keyspace: "", .raiseLevel(level))) { _ in }
     let keyspace = "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}"
     for statement in [keyspace, "USE k"] + schema { write(statement) }
     data.index(Array(try #require(bed.metadata.snapshot.schema.keyspace("k")).tables.values))

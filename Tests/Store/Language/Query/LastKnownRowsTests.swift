@@ -24,7 +24,7 @@ private final class MemoryBed: StatementRunner {
       Member(hostID: UUID(random: $0, $0), address: "127.0.0.\($0)", datacenter: "d", rack: "r", tokens: [Int64($0)])
     }
     for member in members {
-      let node = try ConnectedNode(member, of: members, on: net, level: .newest)
+      let node = try ConnectedNode(member, of: members, on: net)
       let rows = LastKnownRows(store: self, metadata: node.metadata, peers: node.peers, clock: node.world.clock)
       rows.tables = ["k.t"]
       sessions.append(Session(runner: rows, principal: .anonymous))

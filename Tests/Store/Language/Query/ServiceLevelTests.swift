@@ -71,13 +71,12 @@ import Testing
     #expect(ask("CREATE SERVICE LEVEL more").joined().contains("at most 16"))
   }
 
-  @Test func theLogAndTheRecordKeepThemAndNeedLevel5() throws {
+  @Test func theLogAndTheRecordKeepThem() throws {
     run("ALTER SERVICE LEVEL olap WITH timeout = null", "DETACH SERVICE LEVEL FROM web", "DROP SERVICE LEVEL oltp")
     var replayed = ClusterMetadata.empty
     for bytes in bed.changer.log {
       let decoded = bytes.withReader { (reader: inout ByteReader) in try? SchemaChange(from: &reader) }
       let change = try #require(decoded)
-      if case .serviceLevel = change.action { #expect(change.level == FeatureLevel(5)) }
       replayed = try replayed.applying(change)
     }
     #expect(try ClusterMetadata(encoded: replayed.encoded).serviceLevels == bed.metadata.snapshot.cluster.serviceLevels)

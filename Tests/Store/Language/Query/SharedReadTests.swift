@@ -40,13 +40,13 @@ private final class SharingBed {
   let members: [Member]
   var nodes: [(session: Session, metadata: Metadata, peers: Peers)] = []
 
-  init(_ count: UInt64, level: FeatureLevel = .newest, external: Set<UInt64> = []) throws {
+  init(_ count: UInt64, external: Set<UInt64> = []) throws {
     store = CountingStore(timers: net.timers)
     members = (1...count).map {
       Member(hostID: UUID(random: $0, $0), address: "127.0.0.\($0)", datacenter: "d", rack: "r", tokens: [Int64($0)])
     }
     for (number, member) in zip(1...count, members) {
-      let node = try ConnectedNode(member, of: members, on: net, level: level)
+      let node = try ConnectedNode(member, of: members, on: net)
       let world = node.world
       let metadata = node.metadata
       let peers = node.peers
@@ -175,11 +175,10 @@ private final class SharingBed {
     #expect(bed.readEverywhere(maxAge: .seconds(10)) == [0, 0, 0])
   }
 
-  @Test func nothingIsSharedBelowLevelFourOrBetweenStores() throws {
-    for bed in [try SharingBed(2, level: .three), try SharingBed(2, external: [1])] {
-      #expect(bed.readEverywhere(maxAge: .seconds(1)) == [0, 0])
-      #expect(bed.store.reads >= 2)
-    }
+  @Test func nothingIsSharedBetweenStores() throws {
+    let bed = try SharingBed(2, external: [1])
+    #expect(bed.readEverywhere(maxAge: .seconds(1)) == [0, 0])
+    #expect(bed.store.reads >= 2)
   }
 
   @Test func damagedRowsAreRefusedOrWhole() throws {

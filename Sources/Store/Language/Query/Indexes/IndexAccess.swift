@@ -17,9 +17,6 @@ struct IndexAccess {
   let readTable: SelectRun.Read
   let trace: RequestTrace?
 
-  /// Whether all replicas honour the newer fields of a lookup.
-  var hasPlans: Bool { request.engine.metadata.snapshot.level.allows(.indexPlans) }
-
   /// Whether one replica's answer is enough for a row.
   var asksOneReplica: Bool {
     request.engine.metadata.requiredReplicas(consistency, keyspace: request.select.table.keyspace) == 1

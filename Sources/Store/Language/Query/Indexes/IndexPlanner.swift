@@ -57,7 +57,7 @@ final class IndexPlanner {
     self.access = access
     // An entry for a row can be checked against entries for partitions, but not the other way round.
     let terms = conditions.filter(\.isOneTerm).sorted { !$0.indexer.isByPartition && $1.indexer.isByPartition }
-    if terms.count > 1, access.hasPlans, access.asksOneReplica {
+    if terms.count > 1, access.asksOneReplica {
       let ranges = conditions.filter { !$0.isOneTerm }.map { Source(condition: $0) }
       sources = [Source(condition: terms[0], others: Array(terms.dropFirst()))] + ranges
     } else {
@@ -97,7 +97,7 @@ final class IndexPlanner {
     }
     let others = sources.indices.filter { $0 != leader }.map { sources[$0].name }
     let verb = sources[leader].others.isEmpty ? "read" : "intersect"
-    let probes = others.isEmpty || !access.hasPlans ? "" : ", then probe " + others.joined(separator: ", ")
+    let probes = others.isEmpty ? "" : ", then probe " + others.joined(separator: ", ")
     return "Index plan: \(verb) \(sources[leader].name)\(probes)"
   }
 
@@ -109,7 +109,7 @@ final class IndexPlanner {
     among indices: ArraySlice<Int>, in region: IndexRegion, limit: Int, best: Choice?,
     _ completion: @escaping (Result<Choice?, RequestFailure>) -> Void
   ) {
-    let isSettled = best.map { $0.window.last == nil && (access.hasPlans || $0.window.positions.count <= 1) } ?? false
+    let isSettled = best.map { $0.window.last == nil } ?? false
     guard let index = indices.first, !isSettled else { return completion(.success(best)) }
     let positions = sources[index].condition.indexer.isByPartition ? region.partitionPositions : region.positions
     let lookup = lookup(of: sources[index], tokens: region.tokens, positions: [positions], limit: limit, budget: budget)
@@ -146,7 +146,7 @@ final class IndexPlanner {
   // MARK: Probing
 
   private func probe(_ window: CandidateWindow, _ completion: @escaping Completion) {
-    guard sources.count > 1, access.hasPlans else { return completion(.success(window)) }
+    guard sources.count > 1 else { return completion(.success(window)) }
     let first = window.prefix(IndexLookup.maxLimit, maxBytes: ReadResponse.portionBytes / 2)
     probe(first, in: sources.indices.filter { $0 != leader }[...], completion)
   }

@@ -28,7 +28,7 @@ final class IndexedReads {
     let request = access.request
     var conditions = request.plan.indexed?.conditions ?? []
     if case .partitions = request.plan.scope {
-      guard access.hasPlans, !request.consistency.isSerial, !request.select.restrictions.namesRows else { return nil }
+      guard !request.consistency.isSerial, !request.select.restrictions.namesRows else { return nil }
       conditions.removeAll { $0.indexer.isByPartition }
     }
     guard !conditions.isEmpty else { return nil }

@@ -26,7 +26,7 @@ final class VectorReads {
     let restrictions = request.select.restrictions
     if restrictions.columns.isEmpty {
       readsAllMatches = false
-    } else if !access.hasPlans || nearest.indexer.isByPartition {
+    } else if nearest.indexer.isByPartition {
       readsAllMatches = true
     } else {
       let isSlice = filtered == nil && (request.plan.ranges != [.all] || restrictions.namesRows)

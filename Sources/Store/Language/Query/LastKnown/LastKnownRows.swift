@@ -116,7 +116,7 @@ public final class LastKnownRows: StatementRunner {
   private func recall(_ statement: SimpleStatement, completion: @escaping (Rows?) -> Void) {
     let shared = SharedStatement(
       text: statement.text, values: statement.values, consistency: .one, pageSize: nil, isStoreExternal: true)
-    guard metadata.snapshot.level.allows(.outageGrace), let key = shared.key else { return completion(nil) }
+    guard let key = shared.key else { return completion(nil) }
     let local = metadata.snapshot.local
     let nodes = metadata.snapshot.members.filter { $0.datacenter == local.datacenter && metadata.isAlive($0.hostID) }
     let sent = clock.now

@@ -111,7 +111,7 @@ public final class SharedReads: StatementRunner {
 
   /// Nil if the statement cannot be shared.
   private func entry(_ cql: String, _ values: [CQLValue], _ options: SessionOptions) -> Entry? {
-    guard metadata.snapshot.level.allows(.sharedReads), options.pagingState == nil, options.consistency != .one,
+    guard options.pagingState == nil, options.consistency != .one,
       options.context?.isTraced != true
     else { return nil }
     let statement = SharedStatement(

@@ -55,7 +55,7 @@ public final class SharedScans: StatementRunner {
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
-    guard options.sharing == .scans, metadata.snapshot.level.allows(.sharedReads) else {
+    guard options.sharing == .scans else {
       return store.run(cql, values, options, for: principal, completion: completion)
     }
     let readAlone = { [store] in store.run(cql, values, options, for: principal, completion: completion) }
