@@ -9,7 +9,7 @@ extension Release {
     let newest = FeatureLevel.newest
     return [
       "marquee \(version)", "commit \(commit)", "format \(newest) (opens formats 1 to \(newest))",
-      "level \(newest) (runs at feature levels \(FeatureLevel.initial) to \(newest))",
+      "level \(newest) (runs at feature levels \(FeatureLevel.oldest) to \(newest))",
       "LevelDB \(LinkedLevelDB.version)",
     ]
   }
@@ -21,7 +21,7 @@ extension Release {
     }
     return .object([
       "version": .string(version), "commit": .string(commit), "data_format": number(.newest),
-      "feature_level": number(.newest), "oldest_feature_level": number(.initial),
+      "feature_level": number(.newest), "oldest_feature_level": number(.oldest),
       "leveldb": .string(LinkedLevelDB.version), "features": .array(features),
     ])
   }

@@ -65,7 +65,12 @@ public final class Node {
   private var isClockRefused = false
   public private(set) var isServing = false
   /// The members that this node knew answer or do not.
-  private(set) var isSettled = false
+  private var hasHeardMembers = false
+  /// It has heard them, and may work on its rows.
+  var isSettled: Bool { hasHeardMembers && !isBelowOldestLevel }
+  /// Then it does only what raises the level, so that the release that wrote its data directory can still use it.
+  var isBelowOldestLevel: Bool { metadata.snapshot.cluster.isBelowOldestLevel }
+  private var nextLevelWarning = Instant.never
   private var isClosed = false
   /// Set once the node has begun to drain or to stop. Only a restart ends that.
   private(set) var isShuttingDown = false
@@ -102,7 +107,8 @@ public final class Node {
     let metadata = parts.metadata(identity)
     self.metadata = metadata
     endpoints = MemberEndpoints(listen: configuration.listen, localHostID: identity.record.hostID, wire: world.wire)
-    store.indexes.set(of: metadata.snapshot.schema.tables, level: metadata.snapshot.level)
+    store.indexes.set(
+      of: metadata.snapshot.schema.tables, backfillsViews: !metadata.snapshot.cluster.isBelowOldestLevel)
     peers = parts.peers(hostID: identity.record.hostID)
     membership = parts.membership(identity, metadata, peers)
     metadataService = MetadataService(
@@ -168,8 +174,8 @@ public final class Node {
       isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
     vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
     vitals.endpoints = endpoints.local
-    if metadata.snapshot.level.allows(.crashNotices) { vitals.lastCrashSeconds = services?.lastCrashSeconds ?? 0 }
-    if metadata.snapshot.level.allows(.diskNotices) { health.describe(in: &vitals) }
+    vitals.lastCrashSeconds = services?.lastCrashSeconds ?? 0
+    health.describe(in: &vitals)
     return vitals
   }
 
@@ -202,9 +208,11 @@ public final class Node {
     switch change {
     case .schema(let old):
       schemaChanged(from: old)
+      guard !isBelowOldestLevel else { return }
+      if old.isBelowOldestLevel, !isShuttingDown { rollbacks.start() }
       streamer.update()
       if store.quarantine.hasGaps { rebuild() }
-      if old.topology != metadata.snapshot.topology { tidy() }
+      if old.topology != metadata.snapshot.topology || old.isBelowOldestLevel { tidy() }
       if !metadataService.joiner.isLeftOut { lastRefusal = nil }
       if !isServing { serve() }
     case .memberAdded(let member): cql.publish(.topologyChange(.newNode, member))
@@ -229,7 +237,7 @@ public final class Node {
     let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
     writeLog.noteDefinitions()
-    store.indexes.set(of: new.schema.tables, level: metadata.snapshot.level)
+    store.indexes.set(of: new.schema.tables, backfillsViews: !new.isBelowOldestLevel)
     let kept = Set(new.schema.tables.map(\.incarnation))
     let dropped = old.schema.tables.filter { !kept.contains($0.incarnation) }
     snapshots.takeAutomatic(of: dropped, in: old)
@@ -264,12 +272,14 @@ public final class Node {
     with services: NodeServices, onRemoved: @escaping () -> Void, onRefused: @escaping (NodeStartFailure) -> Void
   ) throws(NodeStartFailure) {
     self.services = services
+    nextLevelWarning = world.clock.now + .seconds(5)
     do throws(WireFailure) {
       try peers.listen(configuration.listen.internode)
       try cql.listen(configuration.listen.cql)
     } catch { throw .wire(error) }
     membership.start { [unowned self] in
-      isSettled = true
+      hasHeardMembers = true
+      guard isSettled else { return }
       tidy()
       rebuild()
       serve()
@@ -281,9 +291,13 @@ public final class Node {
       case .removed: onRemoved()
       }
     }
-    rollbacks.start()
-    streamer.update()
+    if !isBelowOldestLevel {
+      rollbacks.start()
+      streamer.update()
+    }
     secondTimer = world.timers.every(.seconds(1)) { [unowned self] in
+      levelRaiser.raiseIfDue()
+      guard !isBelowOldestLevel else { return warnOfLevel() }
       recover()
       rebuild()
       repairs.tick()
@@ -291,7 +305,6 @@ public final class Node {
       logClock()
       health.tick()
       handOver()
-      levelRaiser.raiseIfDue()
       snapshots.tick(isClockRight: health.mayRunJobs)
       snapshotEraser.tick()
       droppedColumns.tick()
@@ -306,6 +319,17 @@ public final class Node {
     cql.serve()
     isServing = true
     log.info("serving", ["cql": "\(configuration.listen.cql)", "host": "\(metadata.snapshot.localHostID)"])
+  }
+
+  private func warnOfLevel() {
+    guard world.clock.now >= nextLevelWarning else { return }
+    nextLevelWarning = world.clock.now + .seconds(60)
+    log.warning(
+      "this node does not serve until every member runs this release",
+      [
+        "feature_level": "\(metadata.snapshot.level)", "waits_for": levelRaiser.obstacles.joined(separator: "; "),
+        "remedy": FeatureLevel.fullStopRemedy,
+      ])
   }
 
   /// Whoever has to wait for others goes on by itself; what an operator has to do is said once.
@@ -379,7 +403,8 @@ public final class Node {
     rebuilding.refill.stop()
     repairs.stop()
     rollbacks.stop()
-    (isServing, isSettled) = (false, false)
+    isServing = false
+    hasHeardMembers = false
     let patience = Duration.milliseconds(configuration.timeouts.writeMilliseconds)
     membership.stop { [self] in
       cql.takeLeave(as: metadata.snapshot.local) { [self] in
@@ -406,7 +431,7 @@ public final class Node {
   /// Takes no new requests, and lets what is under way end. A client that never reads its answers is not waited for.
   func drain(completion: @escaping () -> Void) {
     isServing = false
-    isSettled = false
+    hasHeardMembers = false
     var isDone = false
     let finish = {
       if isDone { return }

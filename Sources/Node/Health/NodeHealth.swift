@@ -40,11 +40,7 @@ final class NodeHealth {
   /// Once a second.
   func tick() {
     followQuorum()
-    let snapshot = node.metadata.snapshot
-    if snapshot.level.allows(.outageGrace), snapshot.schema.keyspaces[ServiceTable.strongKeyspace] != nil, !isClockWrong
-    {
-      outage.saveIfDue()
-    }
+    if node.metadata.snapshot.schema.keyspaces[ServiceTable.strongKeyspace] != nil, !isClockWrong { outage.saveIfDue() }
     if !node.membership.vitals.hasComparedClocks, liveCount > 1 { uncomparedTicks += 1 }
     let wasStalled = disk == .stalled
     syncs.sample(node.store.isSyncPending ? node.store.lastSyncedWrite : nil)

@@ -47,15 +47,15 @@ public final class LocalIndexes {
 
   /// Builds the indexes and views of these tables in the background, and deletes all others. Call it before the first
   /// write, and whenever the schema changes.
-  public func set(of tables: [Table], level: FeatureLevel = .newest) {
+  public func set(of tables: [Table], backfillsViews: Bool = true) {
     let known = Dictionary(all.map { ($0.prefix, $0) }) { first, _ in first }
     let wanted = tables.flatMap(Indexer.all).map { indexer in
       let index = known[LocalIndex.prefix(of: indexer)] ?? LocalIndex(indexer)
       index.indexer = indexer
       return index
     }
-    let isChanged = !wanted.elementsEqual(all, by: ===) || backfillsViews != level.allows(.viewBackfill)
-    backfillsViews = level.allows(.viewBackfill)
+    let isChanged = !wanted.elementsEqual(all, by: ===) || backfillsViews != self.backfillsViews
+    self.backfillsViews = backfillsViews
     all = wanted
     store.hasIndexes = !all.isEmpty
     byIncarnation = Dictionary(grouping: all, by: \.incarnation)

@@ -117,19 +117,19 @@ import Testing
       let lookup = IndexLookup(Indexer.all(of: table)[0], terms: terms, positions: [.all], limit: 1_000)
       return try #require(try IndexSearch(lookup, in: machine.store).step()).entries
     }
-    machine.store.indexes.set(of: [table], level: .three)
+    machine.store.indexes.set(of: [table], backfillsViews: false)
     maintain()
     try write("", at: 1)
     let prefix = machine.store.indexes.all[0].entryPrefix + Indexer.viewTerm
     for entry in try found() { machine.store.database.delete(prefix + entry.key) }
     machine.store.commit()
-    machine.store.indexes.set(of: [table], level: .four)
+    machine.store.indexes.set(of: [table])
     maintain(steps: 6)
     #expect((1..<rows).contains(try found().count))
     for isDone in [false, true] {
       machine.store.kill()
       try machine.restart()
-      machine.store.indexes.set(of: [table], level: .four)
+      machine.store.indexes.set(of: [table])
       #expect((machine.store.indexes.all[0].backfillPosition == nil) == isDone)
       maintain()
       #expect(try found().count == rows)

@@ -73,7 +73,8 @@ extension ClusterMetadata {
     var next = sections
     next.secret.setOnce(secret)
     next.level = max(level, self.level)
-    return ClusterMetadata(epoch: max(epoch, 1), sections: next)
+    // Nodes adopt only a higher epoch.
+    return ClusterMetadata(epoch: level > self.level ? epoch + 1 : max(epoch, 1), sections: next)
   }
 
   /// The state with which a metadata log starts that replaces a lost one.

@@ -36,6 +36,8 @@ public final class ClusterMetadata: Sendable {
   @inlinable public var serviceLevels: ServiceLevels { sections.serviceLevels }
   @inlinable public var secret: ClusterSecret { sections.secret }
   @inlinable public var level: FeatureLevel { sections.level }
+  /// Whether a release before the previous one has left it. A node without metadata has no level yet.
+  public var isBelowOldestLevel: Bool { epoch > 0 && level < .oldest }
 
   /// The schema, roles and service levels, without the topology and the secret: what a backup keeps.
   public var definitions: ClusterMetadata {

@@ -40,26 +40,7 @@ public struct SchemaChange: Equatable, Sendable {
     case dropView(String)
   }
 
-  /// The lowest level at which the metadata log may hold it. A new kind of column or table option counts, too.
-  public var level: FeatureLevel {
-    switch action {
-    case .createTable(_, let columns, _), .alterTable(.addColumns(let columns, _)):
-      masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType }
-        ? .initial : FeatureGate.columnKinds.level
-    case .alterTable(.setMask), .createType, .addField, .renameFields, .dropType: FeatureGate.columnKinds.level
-    case .serviceLevel: FeatureGate.serviceLevels.level
-    case .renameTable: FeatureGate.tableRenames.level
-    case .dropIndex, .createView, .alterView, .dropView: FeatureGate.indexes.level
-    case .createIndex(let index): index.level
-    case .hosts(.arrive), .hosts(.admit), .hosts(.extend): FeatureGate.machineMoves.level
-    case .createKeyspace, .alterKeyspace, .dropKeyspace, .alterTable, .dropTable, .truncateTable, .hosts, .takeOver,
-      .role, .raiseLevel:
-      .initial
-    }
-  }
-
-  /// `renameTable` removes this from the names of the table's views, so that all appear at once. A view may be given
-  /// such a name from feature level 4 on.
+  /// `renameTable` removes this from the names of the table's views, so that all appear at once.
   public static func hiddenViewPrefix(of table: String) -> String { "\(table)__" }
 
   public static let maxTables = 10_000

@@ -70,7 +70,7 @@ public final class Refill {
   }
 
   /// Whether every entry that must not reach another node is hidden.
-  public var hasHidden: Bool { !context.isEnabled || run?.distrusted != nil }
+  public var hasHidden: Bool { run?.distrusted != nil }
 
   /// As `Filling.start`.
   public func start(epoch: UInt32, _ shares: @autoclosure () -> [Filling.Share], completion: @escaping () -> Void) {
@@ -78,7 +78,7 @@ public final class Refill {
     stop()
     let run = Run(epoch: epoch, shares: shares(), completion: completion)
     self.run = run
-    if context.isEnabled { askForMarks(run) } else { fetch(run, distrusting: []) }
+    askForMarks(run)
   }
 
   public func stop() {

@@ -65,8 +65,6 @@ public final class RepairContext {
   var localHostID: UUID { metadata.snapshot.localHostID }
   /// Since 1970, by the cluster's clock.
   var nowSeconds: Int64 { coordinator.nowSeconds }
-  /// Below this level some nodes may run a release that knows nothing of repair.
-  var isEnabled: Bool { metadata.snapshot.level.allows(.repair) }
 
   /// All tables with replicas, in a fixed order.
   var tables: [Table] {

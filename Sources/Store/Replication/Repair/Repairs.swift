@@ -61,10 +61,8 @@ public final class Repairs {
 
   // MARK: For operators
 
-  /// Why no repair can be started; nil if one can.
-  public var refusal: String? {
-    context.isEnabled ? nil : FeatureGate.repair.level.refusal(of: "Repair", at: context.metadata.snapshot.level)
-  }
+  /// Nil.
+  public var refusal: String? { nil }
 
   /// Repairs all ranges of some tables, whether or not this node is their replica.
   /// - Parameter tables: nil: all.
@@ -114,7 +112,7 @@ public final class Repairs {
   public func tick() {
     setPurgeClock()
     missedWrites.tick()
-    guard context.isEnabled, context.isSettled() else { return }
+    guard context.isSettled() else { return }
     if context.world.clock.now >= nextSurvey { survey() }
     guard context.configuration.isAutomatic else { return }
     repairMissedWrites()
@@ -128,7 +126,7 @@ public final class Repairs {
     let clock = PurgeClock(
       nowSeconds: context.nowSeconds, minGraceSeconds: configuration.minGraceSeconds,
       skewSeconds: configuration.skewSeconds)
-    context.store.purgeClock = context.isEnabled && context.isSettled() && context.isClockTrusted() ? clock : nil
+    context.store.purgeClock = context.isSettled() && context.isClockTrusted() ? clock : nil
     guard context.store.purgeClock != nil, (try? context.store.lowerFutureLimits(clock)) == true else { return }
     context.log.warning("the cluster's clock was set back; purge limits that lay in the future were lowered")
   }

@@ -105,16 +105,19 @@ public final class RollbackDetector {
     }
   }
 
+  /// It may be called again.
   public func start() {
+    guard timer == nil else { return }
     tick()
     timer = context.world.timers.every(context.configuration.progressInterval) { [unowned self] in tick() }
   }
 
   /// Tells all other nodes a last stamp. It waits for the disk.
   public func stop() {
-    timer?.stop()
+    guard let timer else { return }
+    timer.stop()
     history.advance(microseconds: context.world.clock.wallMicroseconds)
-    guard context.isEnabled, evidence == nil, (try? store.persistLocal(Self.ownKey, history.encoded)) != nil else {
+    guard evidence == nil, (try? store.persistLocal(Self.ownKey, history.encoded)) != nil else {
       return
     }
     syncedStamp = history.last
@@ -161,7 +164,6 @@ public final class RollbackDetector {
 
   private func tick() {
     if evidence != nil { return quarantine() }
-    guard context.isEnabled else { return }
     if let (stamp, write) = unsynced, let write, store.lastSyncedWrite >= write {
       syncedStamp = stamp
       unsynced = nil

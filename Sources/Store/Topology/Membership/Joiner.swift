@@ -36,8 +36,6 @@ public final class Joiner {
   private var hasHeldRows = false
   /// The request has been logged.
   private var hasAsked = false
-  /// That of the metadata that omits this node.
-  private var clusterLevel = FeatureLevel.initial
 
   init(
     replacedNode: String?, machine: [String], requester: ChangeRequester, reports: any MemberReports,
@@ -71,7 +69,6 @@ public final class Joiner {
     // A node that holds rows and is omitted belongs to another cluster, which continues as it is.
     isLeftOut = !holdsRows
     guard isLeftOut else { return }
-    clusterLevel = max(clusterLevel, cluster.level)
     guard let previous = previousOwnerOfAddress(in: cluster.topology) else { return join() }
     // In still newer metadata that host may have left.
     if !hasHeldRows, reports.isNewest(cluster.epoch) { report?(.addressTaken(by: previous)) }
@@ -102,10 +99,6 @@ public final class Joiner {
 
   private func request(of local: Member) -> HostsChange {
     guard !machine.isEmpty else { return replacedNode.map { .replace($0, by: local) } ?? .join(local) }
-    // An older leader takes nodes one by one, and knows no racks by name.
-    guard clusterLevel.allows(.machineMoves) else {
-      return replacedNode == nil ? .join(local) : .replace(local.address, by: local)
-    }
     let replaced = replacedNode?.split(separator: ",").map(String.init) ?? []
     return .arrive(Arrival(local, machine: machine, replaced: replaced))
   }

@@ -5,21 +5,13 @@ import Data
 import Metadata
 import Peers
 
-public struct LevelGate {
+struct LevelGate {
   private let metadata: Metadata
   private let peers: Peers
 
   init(metadata: Metadata, peers: Peers) {
     self.metadata = metadata
     self.peers = peers
-  }
-
-  /// The newest level that every member supports. A member that has not been heard counts with the cluster's level.
-  public var commonLevel: FeatureLevel {
-    let snapshot = metadata.snapshot
-    guard snapshot.level < .newest else { return snapshot.level }
-    let levels = snapshot.members.map { peers.agreedLevel(with: $0.hostID) ?? snapshot.level }
-    return max(levels.min() ?? .initial, snapshot.level)
   }
 
   /// Why a change cannot be made at the cluster's level; nil if it can.
@@ -29,10 +21,8 @@ public struct LevelGate {
       let obstacles = obstacles(to: level)
       return obstacles.isEmpty ? nil : obstacles.joined(separator: "; ")
     }
-    let needed = change.level
-    guard needed > current else { return nil }
-    if case .serviceLevel = change.action { return needed.refusal(of: "A service level", at: current) }
-    return needed.refusal(of: "Changing \(change.keyspace).\(change.table)", at: current)
+    guard metadata.snapshot.cluster.isBelowOldestLevel else { return nil }
+    return "The cluster is at feature level \(current): \(FeatureLevel.fullStopRemedy)"
   }
 
   /// The members that keep the cluster from a level, each with the remedy.
@@ -40,7 +30,10 @@ public struct LevelGate {
     metadata.snapshot.members.sorted { $0.address < $1.address }.compactMap { member in
       // One that is down may come back with any release.
       guard metadata.isAlive(member.hostID), let agreed = peers.agreedLevel(with: member.hostID) else {
-        return "\(member.address) is down: start, replace or remove it"
+        guard metadata.snapshot.cluster.isBelowOldestLevel else {
+          return "\(member.address) is down: start, replace or remove it"
+        }
+        return "\(member.address) is down or runs an older release: upgrade and start it"
       }
       return agreed < level ? "\(member.address) supports only level \(agreed): upgrade it" : nil
     }

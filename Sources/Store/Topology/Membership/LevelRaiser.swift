@@ -1,6 +1,7 @@
 // Raises the cluster's feature level once every member supports the new one and none asks to wait. Each node waits for
 // the configured delay after its own start, or for as long as an operator has told it to, and says so in its `Vitals`.
 // The wait cannot be kept in the metadata log: the previous release must still be able to read that.
+// Below `FeatureLevel.oldest` no node serves, so the level rises without a wait.
 
 import Base
 import Data
@@ -13,6 +14,9 @@ import World
 public final class LevelRaiser {
   public static let maxHoldSeconds: Int64 = 366 * 86_400
   private static let holdName = "HOLD"
+
+  /// Whether the services' keyspace lacks tables or columns of this release.
+  public var lacksTables: () -> Bool = { false }
 
   private let service: MetadataService
   private let reports: any MemberReports
@@ -54,6 +58,7 @@ public final class LevelRaiser {
 
   /// For how much longer this node keeps the level from rising. A hold also covers a release that is not installed yet.
   public var ownWaitSeconds: UInt32 {
+    guard !metadata.snapshot.cluster.isBelowOldestLevel else { return 0 }
     let clock = world.clock
     let delayed = level < supported ? (delay - (clock.now - started)).components.seconds : 0
     return UInt32(clamping: max(delayed, heldUntil - clock.wallSeconds))
@@ -71,8 +76,13 @@ public final class LevelRaiser {
     return longest
   }
 
-  /// The members that keep the cluster from this node's newest level, each with the remedy.
-  public var obstacles: [String] { level < supported ? service.levels.obstacles(to: supported) : [] }
+  /// What keeps the cluster from this node's newest level, each with the remedy.
+  public var obstacles: [String] {
+    guard level < supported else { return [] }
+    let tables =
+      level >= .oldest && lacksTables() ? ["the services' tables are out of date: run marquee schema apply"] : []
+    return service.levels.obstacles(to: supported) + tables
+  }
 
   /// Keeps the level as it is for so long, also across restarts; replaces an earlier hold of this node.
   /// - Throws: `diskFull`, `io`.
@@ -85,6 +95,7 @@ public final class LevelRaiser {
   /// Raises the level now, whoever asks to wait.
   public func raise(completion: @escaping (SchemaOutcome) -> Void) {
     guard level < supported else { return completion(.unchanged) }
+    guard obstacles.isEmpty else { return completion(.failed(obstacles.joined(separator: "; "))) }
     service.requester.change(SchemaChange(keyspace: "", .raiseLevel(supported)), completion: completion)
   }
 

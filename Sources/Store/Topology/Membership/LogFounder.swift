@@ -45,7 +45,7 @@ struct LogFounder {
     else { return }
     log.info("creating the metadata log", ["epoch": "\(snapshot.epoch)"])
     // A cluster without a log is new or of format 1: there is no release to go back to.
-    let level = alive.map { peers.agreedLevel(with: $0.hostID) ?? .initial }.min() ?? .initial
+    let level = alive.map { peers.agreedLevel(with: $0.hostID) ?? .oldest }.min() ?? .oldest
     let state = SchemaState(snapshot.cluster.founded(secret: world.entropy.bytes(32), level: level))
     clusterLog.found(
       world.entropy.uuid(), voters: VoterChoice.first(founder: snapshot.localHostID, alive), state: state.encoded)

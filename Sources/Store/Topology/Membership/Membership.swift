@@ -86,7 +86,7 @@ public final class Membership {
     }
     gossip.receive { [unowned self] in receive($0, from: $1) }
     announcedEpoch = metadata.snapshot.epoch
-    followLevel()
+    peers.level = metadata.snapshot.level
     metadata.observe { [unowned self] in changed($0) }
   }
 
@@ -105,8 +105,6 @@ public final class Membership {
     message.states.removeAll { state in
       hasLeft(state.member.hostID) || (state.member.hostID != from && state.generation > last)
     }
-    // A node that waits to join has no metadata to take the level from.
-    if message.probe != nil, metadata.snapshot.epoch == 0 { core.setProbing(true, now: world.clock.now) }
     step { $0.received(message, from: from, now: world.clock.now, into: &$1) }
     judgeEpochs(of: message.states.map(\.member.hostID))
   }
@@ -135,11 +133,6 @@ public final class Membership {
   /// Why a member is down although its gossip arrives.
   public func doubt(about hostID: UUID) -> PeerProbation.Doubt? {
     metadata.isAlive(hostID) ? nil : probation.doubt(about: hostID, now: world.clock.now)
-  }
-
-  private func followLevel() {
-    peers.level = metadata.snapshot.level
-    core.setProbing(metadata.snapshot.level.allows(.probingGossip), now: world.clock.now)
   }
 
   public func greeted(by host: UUID, epoch: UInt32) {
@@ -330,7 +323,7 @@ public final class Membership {
   private func changed(_ change: Metadata.Change) {
     switch change {
     case .schema(let old):
-      followLevel()
+      peers.level = metadata.snapshot.level
       judgeEpochs(of: outdated.union(greetedEpochs.keys).union(metadata.snapshot.members.map(\.hostID)))
       for hostID in metadata.snapshot.topology.left { core.forget(hostID) }
       if settled != nil { settleIfJudged() }
@@ -388,8 +381,7 @@ public final class Membership {
     var (hasNewMembers, hasNewDead) = (false, false)
     for directive in directives {
       switch directive {
-      case .send(let address, let port, let states): gossip.send(NodeStates(states), to: Endpoint(address, port))
-      case .probe(let address, let port, let message): gossip.send(message, to: Endpoint(address, port))
+      case .send(let address, let port, let message): gossip.send(message, to: Endpoint(address, port))
       case .memberChanged(let member):
         metadata.put(member)
         metadata.setAlive(member.hostID, core.isAlive(member.hostID))

@@ -11,7 +11,7 @@ import World
 public final class MetadataExchange {
   /// A live node that has not taken a push by then is left to pull.
   private static let agreementTimeout = Duration.seconds(3)
-  /// From feature level 4, a node sends one change to at most this many others.
+  /// A node sends one change to at most this many others.
   private static let fanOut = 8
   /// The largest accepted jump of the epoch.
   private static let maxMissedChanges: UInt32 = 1 << 24
@@ -56,7 +56,7 @@ public final class MetadataExchange {
   func push(_ cluster: ClusterMetadata, to hosts: [UUID], completion: @escaping () -> Void) {
     let others = hosts.filter { $0 != metadata.snapshot.localHostID }
     let encoded = EncodedClusterMetadata(cluster)
-    guard others.count <= Self.fanOut || !metadata.snapshot.level.allows(.schemaRelay) else {
+    guard others.count <= Self.fanOut else {
       return relay(RelayedPush(leader: metadata.snapshot.localHostID, hosts: others, cluster: encoded), completion)
     }
     let answered = awaitAnswers(others.count, completion)

@@ -16,11 +16,11 @@ public final class MetadataService {
 
   public let requester: ChangeRequester
   public let exchange: MetadataExchange
-  public let levels: LevelGate
   public let joiner: Joiner
   public let topology: TopologyRequests
   public let transitions: TransitionDriver
   public let recovery: LogRecovery
+  let levels: LevelGate
   let clusterLog: ClusterLog
   private let machine: LogStateMachine
   private let orderer: ChangeOrderer

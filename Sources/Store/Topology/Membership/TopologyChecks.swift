@@ -73,7 +73,7 @@ struct TopologyChecks {
   /// Whether the move that is under way could take these nodes along.
   func canExtend(by addition: Transition.Addition) -> Bool {
     let snapshot = metadata.snapshot
-    return snapshot.level.allows(.machineMoves) && snapshot.topology.accepts(addition)
+    return snapshot.topology.accepts(addition)
       && snapshot.topology.transition?.joining.allSatisfy { metadata.isAlive($0.hostID) } == true
   }
 

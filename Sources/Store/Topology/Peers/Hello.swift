@@ -9,7 +9,8 @@ public struct Hello: ByteCodable, Equatable, Sendable {
   public static let maxTextBytes = 256
   static let maxRemembered = 16
 
-  /// The version that goes with a feature level. A node speaks from its cluster's level up to the newest it supports.
+  /// The version that goes with a feature level. A node speaks from its cluster's level, but at least from
+  /// `FeatureLevel.oldest`, up to the newest that it supports.
   static func version(of level: FeatureLevel) -> UInt8 { level.number + 1 }
   static func level(ofVersion version: UInt8) -> FeatureLevel { FeatureLevel(max(version, 1) - 1) }
 
@@ -30,7 +31,7 @@ public struct Hello: ByteCodable, Equatable, Sendable {
   public init(
     clusterName: String, hostID: UUID, epoch: UInt32, address: String, port: UInt16, supporting: FeatureLevel = .newest
   ) {
-    minVersion = Self.version(of: .initial)
+    minVersion = Self.version(of: .oldest)
     maxVersion = Self.version(of: supporting)
     self.clusterName = clusterName
     self.hostID = hostID
@@ -73,7 +74,7 @@ public struct Hello: ByteCodable, Equatable, Sendable {
       guard let lane = Lane(rawValue: try reader.uint8()) else { throw .badValue("lane") }
       self.lane = lane
     }
-    guard maxVersion >= Self.version(of: FeatureGate.rollbackDetection.level), !reader.isAtEnd else { return }
+    guard !reader.isAtEnd else { return }
     for _ in 0..<(try reader.count(max: Self.maxRemembered)) {
       let hostID = try reader.uuid()
       remembered[hostID] = try reader.int64()
@@ -87,10 +88,18 @@ public struct Hello: ByteCodable, Equatable, Sendable {
       throw HelloRefusal("cluster_name mismatch: expected \"\(clusterName)\", got \"\(other.clusterName)\"")
     }
     guard other.hostID != hostID else { throw HelloRefusal("both ends of the connection have host id \(hostID)") }
+    if other.needsFullStop {
+      throw HelloRefusal(
+        "\(other.address) runs an older release at feature level \(Self.level(ofVersion: other.minVersion)):"
+          + " \(FeatureLevel.fullStopRemedy)")
+    }
     if other.maxVersion < minVersion { throw Self.refusal(of: other, by: self) }
     if maxVersion < other.minVersion { throw Self.refusal(of: self, by: other) }
     return min(maxVersion, other.maxVersion)
   }
+
+  /// A new node of the previous release also offers old versions, until it has joined and knows the cluster's level.
+  private var needsFullStop: Bool { epoch > 0 && minVersion < Self.version(of: .oldest) }
 
   private static func refusal(of old: Hello, by new: Hello) -> HelloRefusal {
     HelloRefusal(

@@ -52,8 +52,8 @@ public final class Peers {
   public internal(set) var traffic = Traffic()
   let owner: PeersOwner
 
-  /// The cluster's. Nodes that do not support it are refused, and verbs of a later level are not sent.
-  public var level = FeatureLevel.initial
+  /// The cluster's. Nodes that do not support it are refused.
+  public var level = FeatureLevel.oldest
   /// The newest level that each node and this one both support, as of their last hello.
   private var agreedLevels: [UUID: FeatureLevel] = [:]
 
@@ -106,7 +106,7 @@ public final class Peers {
   var hello: Hello {
     var hello = identity
     hello.epoch = owner.epoch()
-    hello.minVersion = Hello.version(of: level)
+    hello.minVersion = Hello.version(of: max(level, .oldest))
     return hello
   }
 
@@ -211,13 +211,12 @@ public final class Peers {
 
   @usableFromInline
   func send(_ verb: Verb, to hostID: UUID, _ awaited: Awaited, _ body: (inout ByteWriter) -> Void) {
-    guard verb.level <= level else { return fail(awaited, .failed(verb.level.refusal(of: "\(verb)", at: level))) }
     guard let link = linkOf[Int(verb.lane.rawValue)][hostID] else { return fail(awaited, .unreachable) }
     link.request(verb, to: hostID, awaited, body)
   }
 
   func tell(_ verb: Verb, to endpoint: Endpoint, _ body: (inout ByteWriter) -> Void) {
-    if verb.level <= level { _ = link(endpoint, verb.lane).tell(verb, body) }
+    _ = link(endpoint, verb.lane).tell(verb, body)
   }
 
   private func link(_ endpoint: Endpoint, _ lane: Lane) -> PeerLink {

@@ -1,10 +1,9 @@
 // The table of numbers: every kind of message that nodes send, and its lane. What a message holds and what a node does
 // with it stands in the room that declares it (`Call`, `Notice`); this table is the one place besides.
 
-import Base
-
 /// What a message asks or says. A number is never given to another meaning; 6, 9, 11, 13, 15, 17 and 19 were answers
-/// before they shared one number; 12 had the first seed change the schema.
+/// before they shared one number; 12 had the first seed change the schema. The sender of a new verb waits for its
+/// `FeatureGate`.
 public enum Verb: UInt8, Sendable, CaseIterable {
   // Peers
   case hello = 1
@@ -109,31 +108,6 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case failures = 58
   /// Asks for those of a node's settings that all nodes should share.
   case sharedSettings = 64
-
-  /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
-  var level: FeatureLevel {
-    switch self {
-    case .hello, .failure, .answer, .ping, .challenge, .sealedHello, .write, .read, .readDigest, .fetch, .fetchDigest,
-      .forward, .handOver, .bequeath, .storeBatch, .removeBatch, .prepare, .accept, .learn, .decided, .findMissed,
-      .settle, .readSerially, .decide, .gossip, .pullSchema, .pushSchema, .orderSchema, .log, .vitals:
-      .initial
-    case .repairBegin, .repairPlan, .repairDigests, .repairDifference, .repairWrite, .repairFinish, .repairCommit,
-      .repairMarks:
-      FeatureGate.repair.level
-    case .progress: FeatureGate.rollbackDetection.level
-    case .drainCapture: FeatureGate.backups.level
-    case .manageSnapshots, .findSnapshot, .readSnapshot: FeatureGate.snapshots.level
-    case .updateCounters: FeatureGate.columnKinds.level
-    case .lookUpIndex: FeatureGate.indexes.level
-    case .figures: FeatureGate.clusterFigures.level
-    case .failures: FeatureGate.recentFailures.level
-    case .sharedSettings: FeatureGate.settingsComparison.level
-    case .backupRequest: FeatureGate.backupHistories.level
-    case .shareRead, .sharePage: FeatureGate.sharedReads.level
-    case .recallRows: FeatureGate.outageGrace.level
-    case .relaySchema: FeatureGate.schemaRelay.level
-    }
-  }
 
   /// The connection that it goes over.
   public var lane: Lane {

@@ -62,7 +62,6 @@ final class RepairNode {
     let world = net.world(address: member.address)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: member.address, port: 7000)
     let peers = Peers(world: world, identity: hello, owner: .nobody)
-    peers.level = .three
     for other in members { peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID) }
     try peers.listen(Endpoint(member.address, 7000))
     let keyspace = Keyspace(name: "k", replication: .simple(3), tables: ["t": table])
@@ -85,7 +84,7 @@ final class RepairNode {
     var configuration = RepairConfiguration()
     configuration.bucketBytes = bucketBytes
     let snapshot = ClusterSnapshot(
-      clusterName: "c", localHostID: host, cluster: ClusterMetadata(epoch: 5, schema: schema, level: .three),
+      clusterName: "c", localHostID: host, cluster: ClusterMetadata(epoch: 5, schema: schema),
       members: members)
     context = RepairContext(
       configuration: configuration, store: store, metadata: Metadata(snapshot: snapshot), peers: peers,

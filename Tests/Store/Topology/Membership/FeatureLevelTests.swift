@@ -14,7 +14,7 @@ import Testing
 
   /// Three nodes of the previous release, with a table.
   private func oldCluster() throws -> MembershipBed {
-    let bed = try MembershipBed(3, supporting: .initial)
+    let bed = try MembershipBed(3, supporting: .oldest)
     #expect(bed.change(SchemaOrderTests.keyspace, at: bed.nodes[0]) == .changed)
     #expect(bed.change(Self.table, at: bed.nodes[0]) == .changed)
     return bed
@@ -24,7 +24,8 @@ import Testing
     bed.nodes[index].kill()
     bed.net.pass(seconds: 1)
     bed.nodes[index] = try MemberNode(
-      bed.net, UInt64(index + 1), seeds: MembershipBed.seeds, disk: bed.nodes[index].disk, log: log, supporting: level)
+      bed.net, UInt64(index + 1), seeds: Array(MembershipBed.seeds.prefix(bed.nodes.count)),
+      disk: bed.nodes[index].disk, log: log, supporting: level)
     bed.net.pass(seconds: 5)
   }
 
@@ -46,14 +47,12 @@ import Testing
     let bed = try oldCluster()
     for index in 0..<2 { try restart(index, of: bed, as: .newest) }
     bed.net.pass(seconds: 60)
-    #expect(levels(bed) == [.initial])
-    #expect(bed.nodes[0].service.levels.commonLevel == .initial)
+    #expect(levels(bed) == [.oldest])
     let refusal = bed.change(SchemaChange(keyspace: "", .raiseLevel(.newest)), at: bed.nodes[0])
-    #expect(refusal == .failed("127.0.0.3 supports only level 2: upgrade it"))
+    #expect(refusal == .failed("127.0.0.3 supports only level 5: upgrade it"))
     try restart(2, of: bed, as: .newest)
     bed.net.pass(seconds: 20)
-    #expect(levels(bed) == [.initial])
-    #expect(bed.nodes[0].service.levels.commonLevel == .newest)
+    #expect(levels(bed) == [.oldest])
     bed.net.pass(seconds: 15)
     #expect(levels(bed) == [.newest])
   }
@@ -64,7 +63,7 @@ import Testing
     try bed.nodes[1].raiser.hold(seconds: 600)
     try restart(1, of: bed, as: .newest)
     bed.net.pass(seconds: 100)
-    #expect(levels(bed) == [.initial])
+    #expect(levels(bed) == [.oldest])
     #expect(bed.nodes.allSatisfy { (450...600).contains($0.raiser.longestWait.seconds) })
     #expect(bed.nodes.allSatisfy { $0.raiser.longestWait.address == "127.0.0.2" })
     bed.nodes[2].raiser.raise { #expect($0 == .changed) }
@@ -79,7 +78,7 @@ import Testing
     bed.nodes[1].disk.flip("/db/HOLD", offset: 0, mask: 1)
     try restart(1, of: bed, as: .newest)
     bed.net.pass(seconds: 60)
-    #expect(levels(bed) == [.initial])
+    #expect(levels(bed) == [.oldest])
   }
 
   @Test func aMemberThatIsDownKeepsTheLevel() throws {
@@ -87,15 +86,36 @@ import Testing
     for index in 0..<3 { try restart(index, of: bed, as: .newest) }
     bed.nodes[2].kill()
     bed.net.pass(seconds: 60)
-    #expect(levels(bed) == [.initial])
+    #expect(levels(bed) == [.oldest])
     #expect(bed.nodes[0].raiser.obstacles == ["127.0.0.3 is down: start, replace or remove it"])
   }
 
-  @Test func aChangeOfALaterLevelIsRefusedUntilThen() throws {
+  @Test func itWaitsForTheServicesTables() throws {
     let bed = try oldCluster()
     for index in 0..<3 { try restart(index, of: bed, as: .newest) }
-    #expect(rename(bed) == .failed(FeatureLevel.three.refusal(of: "Changing k.t", at: .initial)))
-    bed.net.pass(seconds: 40)
+    var lacksTables = true
+    for node in bed.nodes { node.raiser.lacksTables = { lacksTables } }
+    bed.net.pass(seconds: 60)
+    bed.nodes[0].raiser.raise { #expect($0 != .changed) }
+    bed.net.pass(seconds: 2)
+    #expect(levels(bed) == [.oldest])
+    lacksTables = false
+    bed.net.pass(seconds: 3)
+    #expect(levels(bed) == [.newest])
+  }
+
+  @Test func belowTheOldestLevelNothingChangesAndItRisesDespiteDelaysAndHolds() throws {
+    let bed = try MembershipBed(1, supporting: FeatureLevel(4))
+    try bed.nodes[0].raiser.hold(seconds: 600)
+    #expect(levels(bed) == [FeatureLevel(4)])
+    let outcome = bed.change(SchemaOrderTests.keyspace, at: bed.nodes[0])
+    #expect(outcome == .failed("The cluster is at feature level 4: \(FeatureLevel.fullStopRemedy)"))
+    try restart(0, of: bed, as: .newest)
+    #expect(levels(bed) == [.newest])
+  }
+
+  @Test func aTableIsRenamedOnceAndKeepsItsRows() throws {
+    let bed = try oldCluster()
     let incarnation = bed.nodes[1].metadata.snapshot.schema.table("k", "t")?.incarnation
     #expect(rename(bed, id: UUID(high: 1, low: 1)) == .unchanged)
     #expect(rename(bed) == .changed)
@@ -108,9 +128,9 @@ import Testing
     let bed = try MembershipBed(3)
     let lines = Lines()
     try restart(0, of: bed, as: .newest, log: Logger(sink: lines))
-    let old = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds, supporting: .initial)
+    let old = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds, supporting: .oldest)
     bed.net.pass(seconds: 10)
     #expect(!bed.nodes.contains { $0.members.contains(old.host) })
-    #expect(lines.texts.contains { $0.contains("127.0.0.4 supports only level 2: install a newer release") })
+    #expect(lines.texts.contains { $0.contains("127.0.0.4 supports only level 5: install a newer release") })
   }
 }

@@ -63,12 +63,11 @@ import Testing
     }
   }
 
-  @Test func theChangesSurviveEncodingAndNeedLevelFour() throws {
+  @Test func theChangesSurviveEncoding() throws {
     let arrival = Arrival(third[0], machine: third.map(\.address), replaced: ["m2"])
     for change in [HostsChange.arrive(arrival), .admit(third, replacing: [members[0].hostID])] {
       let command = SchemaCommand(id: UUID(high: 1, low: 1), SchemaChange(keyspace: "", .hosts(change)))
       #expect(codingProblem(of: command, rounds: 200) == nil)
-      #expect(command.change.level == .four)
     }
   }
 }

@@ -99,12 +99,21 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
 
   @Test func agreesOnTheHighestCommonVersion() throws {
     #expect(try hello.agreedVersion(with: other { _ in }) == 7)
-    #expect(try hello.agreedVersion(with: other { $0.maxVersion = 3 }) == 3)
-    let older = other {
-      $0.minVersion = 0
-      $0.maxVersion = 9
+    #expect(try hello.agreedVersion(with: other { $0.maxVersion = 6 }) == 6)
+    #expect(try hello.agreedVersion(with: other { $0.maxVersion = 9 }) == 7)
+  }
+
+  /// Release 0.5.0 offers the versions from its cluster's level, which is 2 until it has metadata, up to 6.
+  @Test(arguments: [3, 4, 5] as [UInt8]) func aPeerBelowLevelFiveIsRefusedUnlessItIsNew(minVersion: UInt8) throws {
+    var old = other {
+      $0.minVersion = minVersion
+      $0.maxVersion = 6
+      $0.epoch = 40
     }
-    #expect(try hello.agreedVersion(with: older) == 7)
+    let refusal = try #require(throws: HelloRefusal.self) { try hello.agreedVersion(with: old) }
+    #expect(refusal.reason.contains("at feature level \(minVersion - 1)") && refusal.reason.contains("Stop all nodes"))
+    old.epoch = 0
+    #expect(try hello.agreedVersion(with: old) == 6)
   }
 
   @Test func eachSideHearsItsOwnStampBeforeAnyRequest() throws {
@@ -124,13 +133,14 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
     let old = other {
       $0.minVersion = 1
       $0.maxVersion = 1
+      $0.epoch = 0
     }
     let refusals: [(Hello, String)] = [
       (other { $0.clusterName = "d" }, "cluster_name mismatch: expected \"c\", got \"d\""),
       (hello, "both ends of the connection have host id \(hello.hostID)"),
       (
         old,
-        "the cluster is at feature level 2, and the release on \(old.address) supports only level 0: install a newer"
+        "the cluster is at feature level 5, and the release on \(old.address) supports only level 0: install a newer"
           + " release there and start it again"
       ),
     ]
