@@ -23,7 +23,7 @@ public final class TestHost: ServiceHost {
   public let isStoreExternal = false
   public let outageAge: Duration? = nil
   public let isServing = true
-  public let isMigrating = false
+  public let isClockRight = true
   public let isRestoring = false
   public let backupSource: BackupSource? = nil
   public let upheavals: UInt64 = 0
@@ -59,7 +59,6 @@ public final class TestHost: ServiceHost {
   }
   public func liveAddress(of hostID: UUID) -> String? { hostID == self.hostID ? "a:1" : nil }
   public func mediaOrigin(at address: String) -> String? { nil }
-  public func isInStep(for feature: FeatureGate) -> Bool { true }
   public func owns(_ partitionKey: [UInt8]) -> Bool { true }
   public func rememberForOutages(_ tables: [ServiceTable]) {}
   public func watch(_ tables: [ServiceTable], except service: String, tell: @escaping ([UInt8]) -> Void) {}

@@ -9,6 +9,7 @@ import Query
 import Repair
 import Ring
 import Storage
+import Web
 import Workloads
 import World
 
@@ -29,6 +30,8 @@ public final class SimulatedCluster {
   var stressesStorage = true
   /// Changes each node's configuration.
   var configure: (inout Configuration) -> Void = { _ in }
+  /// Changes the services that each node starts with, as another release would.
+  var changeModules: (ServiceModules) -> ServiceModules = { $0 }
   /// The nodes'.
   var log = Logger.silent
 

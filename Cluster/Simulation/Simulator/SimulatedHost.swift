@@ -110,8 +110,8 @@ public final class SimulatedHost {
     let stores = BackupStores(key: nil, chunkBytes: 400) { [bucket = cluster.bucket, unowned process] _ in
       bucket.store(for: process.world)
     }
-    let modules = Platform.modules(
-      Platform.Outside(simulated: process.world, tools: ScriptedTools.tools, backupStores: stores))
+    let modules = cluster.changeModules(
+      Platform.modules(Platform.Outside(simulated: process.world, tools: ScriptedTools.tools, backupStores: stores)))
     do {
       let node = try Node(
         configuration: configuration, world: process.world, store: store, log: cluster.log, tables: modules.tables,

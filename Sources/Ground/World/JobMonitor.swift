@@ -22,8 +22,6 @@ public final class JobMonitor {
   private let clock: any Clock
   private var statuses: [String: Status] = [:]
   public var logger = Logger.silent
-  /// Whether the services' tables are still to be created. Until then a missing table is not a failure.
-  public var areTablesPending: () -> Bool = { false }
 
   init(clock: any Clock) { self.clock = clock }
 

@@ -34,8 +34,15 @@ struct ExternalSchema {
 
   func plan() async throws(QueryFailure) -> SchemaUpgrade {
     let replications = try await replications()
+    return try SchemaUpgrade(
+      creating: ServiceTable.statements(creating: tables, replication: replication(beside: replications)),
+      keyspaces: Set(replications.keys), columnTypes: await columnTypes())
+  }
+
+  /// By `keyspace.table` and column name.
+  func columnTypes() async throws(QueryFailure) -> [String: [String: String]] {
     var types: [String: [String: String]] = [:]
-    for keyspace in replications.keys.sorted() {
+    for keyspace in ServiceTable.keyspaces {
       let rows = try await session.execute(
         "SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?", [.text(keyspace)],
         options: options)
@@ -44,9 +51,7 @@ struct ExternalSchema {
         types["\(keyspace).\(table)", default: [:]][try row.required("column_name")] = try row.required("type")
       }
     }
-    return try SchemaUpgrade(
-      creating: ServiceTable.statements(creating: tables, replication: replication(beside: replications)),
-      keyspaces: Set(replications.keys), columnTypes: types)
+    return types
   }
 
   /// A statement that is refused ends it, and those before it stay.
@@ -89,9 +94,8 @@ struct ExternalSchema {
 }
 
 extension SchemaUpgrade {
-  var addsOnlyTablesAndColumns: Bool {
-    !statements.isEmpty && obstacles.isEmpty && !statements.contains { $0.hasPrefix("CREATE KEYSPACE") }
-  }
+  var createsKeyspace: Bool { statements.contains { $0.hasPrefix("CREATE KEYSPACE") } }
+  var addsOnlyTablesAndColumns: Bool { !statements.isEmpty && obstacles.isEmpty && !createsKeyspace }
 }
 
 extension String {

@@ -26,6 +26,7 @@ final class ExternalStoreService: SchemaKeeper {
   let runner: ExternalRunner
   let session: Session
   private(set) var findings: [ServiceFinding] = []
+  private(set) var standing = SchemaStanding.incomplete
   private unowned let node: Node
   private let settings: Configuration.ExternalStore
   private let schema: ExternalSchema
@@ -33,6 +34,9 @@ final class ExternalStoreService: SchemaKeeper {
   private var nextReview = Instant.never
   /// What the last review has found missing; nil if it could not tell.
   private var missing: SchemaUpgrade?
+  private var hasCompared = false
+  private var wasComplete = false
+  private var isRefreshing = false
   private var isApplying = false
   private var paxosVariant: String?
 
@@ -51,7 +55,6 @@ final class ExternalStoreService: SchemaKeeper {
     runner.isReadOnly = settings.isReadOnly
     session = Session(runner: runner, principal: .service("node"))
     schema = ExternalSchema(session: session, cluster: runner.cluster, tables: tables)
-    node.world.jobs.areTablesPending = { [weak self] in self?.missing?.statements.isEmpty != true }
   }
 
   private var cluster: ExternalCluster { runner.cluster }
@@ -64,7 +67,7 @@ final class ExternalStoreService: SchemaKeeper {
     [NodeRoutes.upgradeSchema { [unowned self] () async throws(QueryFailure) in try await apply() }]
   }
 
-  var jobs: [BackgroundJob] {
+  var independentJobs: [BackgroundJob] {
     [BackgroundJob("upgrade_schema", every: Self.roundInterval) { [weak self] _ in try await self?.round() }]
   }
 
@@ -93,9 +96,49 @@ final class ExternalStoreService: SchemaKeeper {
 
   func missingSchema() async throws(QueryFailure) -> SchemaUpgrade { try await schema.plan() }
 
+  func tableNames() async throws(QueryFailure) -> Set<String> { Set(try await schema.columnTypes().keys) }
+
+  var isStoreWhole: Bool { !runner.isReadOnly && cluster.failure == nil && cluster.nodes.allSatisfy(\.isUp) }
+
+  func start() { node.world.spawner.spawn { await self.refresh() } }
+
+  /// Another node may just have applied the schema. Callers share one comparison.
+  func refresh() async {
+    guard !isRefreshing else {
+      while isRefreshing, (try? await node.world.spawner.sleep(.milliseconds(20))) != nil {}
+      return
+    }
+    isRefreshing = true
+    defer { isRefreshing = false }
+    await awaitConnections()
+    let found = try? await schema.plan()
+    guard !Task.isCancelled else { return }
+    missing = missing ?? found
+    note(missing: found)
+  }
+
+  private func awaitConnections() async {
+    while cluster.isStarting, (try? await node.world.spawner.sleep(.milliseconds(50))) != nil {}
+  }
+
+  /// - Parameter missing: nil if the schema cannot be read. A node that starts then serves what it can.
+  private func note(missing: SchemaUpgrade?) {
+    defer { hasCompared = true }
+    guard let missing else {
+      if !hasCompared { standing = .complete }
+      return
+    }
+    wasComplete = !missing.createsKeyspace && (wasComplete || missing.statements.isEmpty)
+    if missing.createsKeyspace {
+      standing = .absent
+    } else {
+      standing = wasComplete ? .complete : .incomplete
+    }
+  }
+
   /// Checks the cluster now, and logs what is new.
   func review() async {
-    while cluster.isStarting, (try? await node.world.spawner.sleep(.milliseconds(50))) != nil {}
+    await awaitConnections()
     reviewedState = state
     nextReview = node.world.clock.now + Self.reviewInterval
     var review = ExternalReview(runner: runner, session: session, settings: settings)
@@ -114,6 +157,7 @@ final class ExternalStoreService: SchemaKeeper {
     }
     findings = review.findings
     missing = review.missing
+    note(missing: missing)
     paxosVariant = review.paxosVariant
     runner.lacksReplication = review.lacksReplication
   }
@@ -125,7 +169,7 @@ final class ExternalStoreService: SchemaKeeper {
     await review()
     // A schema that is still changing may be in the middle of a `cqlsh -f`. Creating a keyspace is left to operators.
     guard let missing, missing == before, missing.addsOnlyTablesAndColumns, !runner.isReadOnly, !isApplying,
-      node.isServing, node.isResponsibleForSchema
+      node.isResponsibleForSchema
     else { return }
     let done = try await apply()
     for statement in done.statements {

@@ -5,7 +5,7 @@ import Web
 
 /// Loop-bound.
 struct HealthGate {
-  private static let probes: Set<String> = ["health", "ready", "quorum", "live"]
+  static let probes: Set<String> = ["health", "ready", "quorum", "live"]
   private static let wrongClock = Problem(
     503, "unavailable", "The node's clock is wrong", "It is too far from the other nodes'. Try another node.",
     retryAfterSeconds: 1)

@@ -30,14 +30,12 @@ final class NodeHost: ServiceHost {
   private unowned let node: Node
   private let metadata: Metadata
   private let lastKnownRows: LastKnownRows?
-  private let tables: [ServiceTable]
   /// Set once, before anything runs.
   var assembled: (services: [any Service], api: Dispatcher)?
 
-  init(_ node: Node, tables: [ServiceTable], externalStore: ExternalStoreService?) {
+  init(_ node: Node, externalStore: ExternalStoreService?) {
     self.externalStore = externalStore
     self.node = node
-    self.tables = tables
     world = node.world
     log = node.log
     settings = node.configuration.services
@@ -63,7 +61,9 @@ final class NodeHost: ServiceHost {
     let health = node.health
     health.externalStore = externalStore?.runner.cluster
     jobRunner = JobRunner(
-      world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring || !health.mayRunJobs },
+      world: world, session: availableSession,
+      isHeld: { [metadata] in metadata.isRestoring || metadata.snapshot.cluster.isBelowOldestLevel || !health.mayRunJobs
+      },
       owns: { [metadata] in metadata.isFirstReplica($0, among: health.ownsJobs, isStoreExternal: isExternal) })
     backupSource = BackupSource(
       tables: node.storedTables, logs: NodeWriteLogs(node.writeLog, store: node.store),
@@ -76,7 +76,7 @@ final class NodeHost: ServiceHost {
   var isStoreExternal: Bool { externalStore != nil }
   var outageAge: Duration? { node.health.outageAge }
   var isServing: Bool { node.isServing }
-  var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
+  var isClockRight: Bool { !node.health.isClockWrong }
   var isRestoring: Bool { metadata.isRestoring }
   var work: [WorkItem] { repairs.work + compactions.work + node.streams }
 
@@ -105,10 +105,6 @@ final class NodeHost: ServiceHost {
       node.endpoints.mediaOrigin)
   }
 
-  func isInStep(for feature: FeatureGate) -> Bool {
-    node.metadataService.levels.commonLevel.allows(feature) && !node.health.isClockWrong
-  }
-
   func owns(_ partitionKey: [UInt8]) -> Bool {
     metadata.isFirstReplica(partitionKey, among: node.health.ownsJobs, isStoreExternal: isStoreExternal)
   }
@@ -135,7 +131,7 @@ extension Member {
 }
 
 extension Metadata {
-  fileprivate var isRestoring: Bool { snapshot.schema.keyspaces[StoredTables.restoreKeyspace] != nil }
+  var isRestoring: Bool { snapshot.schema.keyspaces[StoredTables.restoreKeyspace] != nil }
 
   /// With an external store, this ring still shares out the background jobs and the media.
   fileprivate func servicesPlacement(isStoreExternal: Bool) -> Placement? {

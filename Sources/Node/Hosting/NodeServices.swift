@@ -21,6 +21,9 @@ public final class NodeServices {
   private let node: Node
   private let host: NodeHost
   private let services: [any Service]
+  /// Those of them that are the node's own, and do not wait for the gate.
+  private let ownServices: [any Service]
+  private let gate: ServiceGate
   private let readiness: Readiness
   private let api: HTTPListener
   private let admin: HTTPListener
@@ -41,33 +44,30 @@ public final class NodeServices {
     let external =
       node.configuration.externalStore.isEnabled
       ? ExternalStoreService(node: node, tables: modules.tables, secretLine: secretLine) : nil
-    let host = NodeHost(node, tables: modules.tables, externalStore: external)
+    let host = NodeHost(node, externalStore: external)
     self.host = host
     let (made, authorization) = try modules.make(host)
-    let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, tables: modules.tables, services: made)
+    let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, modules: modules)
     let auditors = made.compactMap { $0 as? AuditService }.map { StatementAuditor(audit: $0, node: node) }
     node.engine.auditObserver = auditors.first?.note
-    let services: [any Service] =
-      made + (auditors as [any Service]) + [
-        keeper, FigureService(node: node, host: host), FailureService(node: node, accessLog: accessLog),
-        SettingsReview(node: node),
-      ]
+    let others: [any Service] = [
+      MigrationRunner(steps: modules.migrations, node: node, host: host, keeper: keeper),
+      FigureService(node: node, host: host), FailureService(node: node, accessLog: accessLog),
+      SettingsReview(node: node),
+    ]
+    ownServices = auditors + [keeper] + others
+    let services = made + ownServices
     self.services = services
+    let gate = ServiceGate(node: node, keeper: keeper, services: made)
+    self.gate = gate
+    host.jobRunner.hasTables = { [weak gate] in gate?.openIfReady() ?? false }
+    node.levelRaiser.lacksTables = { [weak keeper] in keeper?.standing == .incomplete }
     let configuration = node.configuration
     let proxy = configuration.proxy
-    let readiness = Readiness(node: node, services: services)
+    let readiness = Readiness(node: node, services: services, gate: gate)
     self.readiness = readiness
     func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
-      var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
-      options.publicOrigins = PublicOrigins(proxy)
-      let gate = HealthGate(health: node.health)
-      options.gate = kind == .api ? gate.publicRefusal : gate.adminRefusal
-      if kind == .api {
-        options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
-        if proxy.publicOrigin != nil { options.hold = { try await readiness.hold($0) } }
-      } else {
-        options.audience = .operators(names: configuration.listen.adminNames + [configuration.listen.address])
-      }
+      var options = Self.options(for: kind, of: node, gate: gate, readiness: readiness)
       for service in services { service.configure(&options, for: kind) }
       let dispatcher = Dispatcher(
         table: table, authorization: authorization, options: options, world: node.world, logger: node.log)
@@ -81,14 +81,37 @@ public final class NodeServices {
       NodeRoutes.api(
         services, more: readiness.routes, version: Release.version, trouble: trouble),
       maxConnections: configuration.limits.httpConnections)
-    host.assembled = (services, api.dispatcher)
+    // The keeper comes first, since it adds the tables that the others need in a restore.
+    host.assembled = ([keeper] + services.filter { $0 !== keeper }, api.dispatcher)
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
     let operations = AdminRoutes(node: node, host: host, services: services, keeper: keeper).table(metrics: metrics)
     admin = listener(.admin, operations, maxConnections: configuration.limits.adminConnections)
   }
 
+  private static func options(for kind: RouteListener, of node: Node, gate: ServiceGate, readiness: Readiness)
+    -> DispatcherOptions
+  {
+    let configuration = node.configuration
+    var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
+    options.publicOrigins = PublicOrigins(configuration.proxy)
+    let health = HealthGate(health: node.health)
+    let healthRefusal = kind == .api ? health.publicRefusal : health.adminRefusal
+    options.gate = { gate.refusal(of: $1) ?? healthRefusal($0, $1) }
+    let isBehindProxy = kind == .api && configuration.proxy.publicOrigin != nil
+    options.hold = { route in
+      try await gate.hold(route)
+      if isBehindProxy { try await readiness.hold(route) }
+    }
+    if kind == .api {
+      options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
+    } else {
+      options.audience = .operators(names: configuration.listen.adminNames + [configuration.listen.address])
+    }
+    return options
+  }
+
   /// Whether a service has something that must go to other nodes before this one leaves.
-  var isOwing: Bool { services.contains(where: \.isOwing) }
+  var isOwing: Bool { gate.isOwing }
 
   /// Ends the services as the node leaves. Operators are answered until the end.
   func retire(completion: @escaping () -> Void) { stop([api], completion) }
@@ -115,7 +138,9 @@ public final class NodeServices {
       try admin.listen(listen.admin, node.configuration.adminSecurity)
     } catch { throw .wire(error) }
     host.externalStore?.runner.cluster.start()
-    for service in services { service.start() }
+    for service in ownServices { service.start() }
+    gate.start()
+    host.jobRunner.start(services.flatMap(\.independentJobs), needsTables: false)
     host.jobRunner.start(services.flatMap(\.jobs))
   }
 
@@ -133,6 +158,7 @@ public final class NodeServices {
   }
 
   private func stopNow(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
+    gate.stop()
     host.jobRunner.stop()
     for service in services { service.stop() }
     var left = listeners.count + 1

@@ -11,10 +11,12 @@ final class Readiness {
 
   private unowned let node: Node
   private let services: [any Service]
+  private let gate: ServiceGate
   private let holdUntil: Instant
   var isDraining = false
 
-  init(node: Node, services: [any Service]) {
+  init(node: Node, services: [any Service], gate: ServiceGate) {
+    self.gate = gate
     self.node = node
     self.services = services
     holdUntil = node.world.clock.now + Self.maxHold
@@ -22,6 +24,7 @@ final class Readiness {
 
   private var obstacle: String? {
     if isDraining { return "The node is stopping." }
+    if let problem = gate.problem { return problem.text }
     if !node.isServing { return "The node is starting, joining or leaving." }
     if node.health.isClockWrong { return "Its clock is too far from the other nodes'." }
     return services.allSatisfy(\.isReady)

@@ -1,9 +1,6 @@
-// Keeps the services' tables as this release needs them. Once the keyspace `marquee` exists, one
+// Keeps the services' tables in the embedded store as this release needs them. Once the keyspace `marquee` exists, one
 // node adds missing tables and columns by itself; `marquee schema apply` also creates the keyspace and resets table
 // options. Every step may be repeated, or taken by two nodes at once.
-//
-// Format 1 had other primary keys in two tables. They are renamed out of the way, their rows are copied, and they are
-// dropped last: as long as one of them exists, the migration is not finished.
 
 import Base
 import Data
@@ -14,11 +11,6 @@ import Sessions
 import Web
 import World
 
-/// Keeps the services' tables up to date, in the embedded store or an external one.
-protocol SchemaKeeper: Service {
-  func missingSchema() async throws(QueryFailure) -> SchemaUpgrade
-}
-
 /// Loop-bound.
 final class SchemaUpgrader: SchemaKeeper {
   /// A schema that has changed more recently may be in the middle of a `cqlsh -f`.
@@ -27,53 +19,92 @@ final class SchemaUpgrader: SchemaKeeper {
 
   private unowned let node: Node
   private let tables: [ServiceTable]
-  private let services: [any Service]
-  private var changedAt: Instant
+  private let retiredTables: [RetiredTable]
+  private var quietFrom: Instant
   /// The last schema that was compared with this release's, and what that found.
   private var compared: (epoch: UInt32, upgrade: SchemaUpgrade)?
-  private var hasFailed = false
+  /// Nil after a change of the schema.
+  private var knownStanding: SchemaStanding?
+  private var wasComplete = false
 
-  init(node: Node, tables: [ServiceTable], services: [any Service]) {
+  init(node: Node, modules: ServiceModules) {
     self.node = node
-    self.tables = tables
-    self.services = services
-    changedAt = node.world.clock.now
+    tables = modules.tables
+    retiredTables = modules.retiredTables
+    quietFrom = node.world.clock.now
     node.metadata.observe { [weak self] change in
       guard let self, case .schema = change else { return }
-      changedAt = self.node.world.clock.now
+      knownStanding = nil
+      if schema.keyspaces[Self.keyspace] == nil { wasComplete = false }
+      quietFrom = self.node.world.clock.now + Self.quietTime
     }
-    node.world.jobs.areTablesPending = { [weak self] in self?.areTablesPending ?? false }
   }
 
   var routes: [Route] {
     [NodeRoutes.upgradeSchema { [unowned self] () async throws(QueryFailure) in try await apply() }]
   }
 
-  var jobs: [BackgroundJob] {
+  var independentJobs: [BackgroundJob] {
     [BackgroundJob("upgrade_schema", every: .seconds(1)) { [weak self] _ in try await self?.round() }]
   }
 
   private var schema: Schema { node.metadata.snapshot.schema }
-  private var isQuiet: Bool { node.world.clock.now - changedAt >= Self.quietTime }
 
-  private var areTablesPending: Bool {
-    guard schema.keyspaces[Self.keyspace] != nil, let compared, compared.epoch == node.metadata.snapshot.epoch else {
-      return true
-    }
-    return !compared.upgrade.statements.isEmpty && !hasFailed
-  }
+  var isStoreWhole: Bool { node.metadata.snapshot.members.allSatisfy { node.metadata.isAlive($0.hostID) } }
+
+  func tableNames() -> Set<String> { Set(schema.tables.map { "\($0.keyspace).\($0.name)" }) }
 
   // MARK: What is missing
 
-  func missingSchema() throws(QueryFailure) -> SchemaUpgrade { try plan() }
+  var standing: SchemaStanding {
+    let standing = knownStanding ?? findStanding()
+    knownStanding = standing
+    return standing
+  }
 
-  /// What `apply` would do.
+  func refresh() {}
+
+  private func findStanding() -> SchemaStanding {
+    guard schema.keyspaces[Self.keyspace] != nil else { return .absent }
+    guard tablesToRetire.isEmpty else { return .incomplete }
+    if !wasComplete {
+      // The names are checked first, which spares most comparisons while tables are being created one by one.
+      let hasNames = tables.allSatisfy { schema.table($0.keyspace, $0.name) != nil }
+      guard hasNames, (try? additions())?.statements.isEmpty == true else { return .incomplete }
+      wasComplete = true
+    }
+    return hasRetiredTables ? .unconverted : .complete
+  }
+
+  /// Those that have an old layout, and still have their names.
+  private var tablesToRetire: [(table: Table, newName: String)] {
+    retiredTables.compactMap { retired in
+      guard let table = schema.table(Self.keyspace, retired.name), retired.isOld(Set(table.columns.map(\.name))) else {
+        return nil
+      }
+      return (table, retired.newName)
+    }
+  }
+
+  private var hasRetiredTables: Bool { retiredTables.contains { schema.table(Self.keyspace, $0.newName) != nil } }
+
+  func missingSchema() throws(QueryFailure) -> SchemaUpgrade { try plan(keepsOptions: false) }
+
+  /// What a node adds by itself.
+  private func additions() throws(QueryFailure) -> SchemaUpgrade {
+    let epoch = node.metadata.snapshot.epoch
+    if let compared, compared.epoch == epoch { return compared.upgrade }
+    let upgrade = try plan(keepsOptions: tablesToRetire.isEmpty && !hasRetiredTables)
+    compared = (epoch, upgrade)
+    return upgrade
+  }
+
   /// - Parameter keepsOptions: as `SchemaUpgrade` takes it.
-  private func plan(keepsOptions: Bool = false) throws(QueryFailure) -> SchemaUpgrade {
-    // Tables of format 1 count as gone.
+  private func plan(keepsOptions: Bool) throws(QueryFailure) -> SchemaUpgrade {
+    // Tables with an old layout count as gone.
     var keyspaces = schema.keyspaces
     if let keyspace = keyspaces[Self.keyspace] {
-      let old = format1Tables.map(\.name)
+      let old = tablesToRetire.map(\.table.name)
       keyspaces[keyspace.name] = Keyspace(
         name: keyspace.name, replication: keyspace.replication, tables: keyspace.tables.filter { !old.contains($0.key) }
       )
@@ -87,95 +118,52 @@ final class SchemaUpgrader: SchemaKeeper {
   private var replication: String {
     if let keyspace = schema.keyspaces[Self.keyspace] { return keyspace.replication.cql }
     let datacenters = Set(node.metadata.snapshot.members.map(\.datacenter)).sorted()
-    let factors = datacenters.map { ", '\($0.replacing("'", with: "''"))': 3" }.joined()
+    let factors = datacenters.map { ", \($0.quotedForCQL): 3" }.joined()
     return "{'class': 'NetworkTopologyStrategy'\(factors)}"
   }
 
   // MARK: Upgrading
 
-  /// Creates and adds what is missing; a statement that is refused ends it, and those before it stay.
   private func apply() async throws(QueryFailure) -> SchemaUpgrade {
-    let upgrade = try plan()
-    guard upgrade.obstacles.isEmpty else { return upgrade }
-    try await renameFormat1Tables()
-    // In a large cluster, creating all tables takes longer than a request may wait.
-    let options = SessionOptions(context: nil)
-    for statement in upgrade.statements { _ = try await node.session.execute(statement, options: options) }
+    let upgrade = try missingSchema()
+    if upgrade.obstacles.isEmpty { try await carryOut(upgrade) }
     return upgrade
   }
 
   private func round() async throws {
-    guard schema.keyspaces[Self.keyspace] != nil, node.isServing, isQuiet else { return }
-    let epoch = node.metadata.snapshot.epoch
-    if compared?.epoch != epoch { compared = (epoch, try plan(keepsOptions: !isMigrating)) }
-    guard let upgrade = compared?.upgrade, node.isResponsibleForSchema else { return }
-    do {
-      try await carryOut(upgrade)
-      hasFailed = false
-    } catch {
-      hasFailed = true
-      throw error
-    }
-  }
-
-  private func carryOut(_ upgrade: SchemaUpgrade) async throws {
-    // Below level 3 the rest is added first, so that only encoding has to wait.
-    if node.metadata.snapshot.level.allows(.tableRenames) { try await renameFormat1Tables() }
-    for statement in upgrade.statements {
-      try Task.checkCancellation()
-      // Somebody has dropped it meanwhile.
-      guard schema.keyspaces[Self.keyspace] != nil else { return }
-      _ = try await node.session.execute(statement)
-    }
-    if !upgrade.statements.isEmpty, format1Tables.isEmpty {
+    guard standing != .absent, node.world.clock.now >= quietFrom, node.isResponsibleForSchema else { return }
+    let upgrade = try additions()
+    try await carryOut(upgrade)
+    if !upgrade.statements.isEmpty {
       node.log.info("the services' tables were upgraded", ["statements": "\(upgrade.statements.count)"])
     }
     guard upgrade.obstacles.isEmpty else { throw QueryFailure.invalid(upgrade.obstacles.joined(separator: "; ")) }
-    guard format1Tables.isEmpty else { return try await renameFormat1Tables() }
-    if isMigrating { try await migrateFormat1Rows() }
   }
 
-  // MARK: Format 1
+  /// A restore asks this service first, so the others find their tables also if the backup is an older release's.
+  func restore(filesFrom archive: any FileArchive) async throws { try await carryOut(additions()) }
 
-  private var format1Tables: [Table] { Format1Tables(tables, in: schema).unmoved }
-  private var isMigrating: Bool { Format1Tables(tables, in: schema).isMigrating }
-
-  private func renameFormat1Tables() async throws(QueryFailure) {
-    for table in format1Tables {
-      let change = SchemaChange(
-        keyspace: table.keyspace, table: table.name, isConditional: true,
-        .renameTable(id: table.id, to: Format1Tables.retiredName(table.name)))
-      let outcome: SchemaOutcome = await suspend { node.metadataService.requester.change(change, completion: $0) }
-      if let refusal = outcome.refusal(of: change) { throw .server(refusal) }
+  /// The statements are submitted together. The metadata log then delivers them together, and drivers find one new
+  /// schema instead of a hundred. If one is refused, the others stay.
+  private func carryOut(_ upgrade: SchemaUpgrade) async throws(QueryFailure) {
+    for (table, newName) in tablesToRetire {
+      try await node.storedTables.change(
+        SchemaChange(
+          keyspace: table.keyspace, table: table.name, isConditional: true, .renameTable(id: table.id, to: newName)))
+    }
+    let keyspaces = upgrade.statements.filter { $0.hasPrefix("CREATE KEYSPACE") }
+    let rest = upgrade.statements.filter { !keyspaces.contains($0) }
+    // A cluster's first table spreads the tokens, which the leader would compute again for each one submitted with it.
+    let aloneCount = schema.hasTables ? 0 : 1
+    for group in [keyspaces, Array(rest.prefix(aloneCount)), Array(rest.dropFirst(aloneCount))] {
+      let failures = await node.world.spawner.concurrently(group.map { text in { await self.failure(of: text) } })
+      for case let failure? in failures { throw failure }
     }
   }
 
-  private func migrateFormat1Rows() async throws {
-    let retired = Format1Tables(tables, in: schema).retired
-    let migration = Format1Migration(
-      session: node.session, options: SessionOptions(consistency: everyReplica),
-      retiredTables: Dictionary(uniqueKeysWithValues: retired.map { ($0.name, $0.qualifiedRetiredName) }))
-    for service in services { try await service.migrate(migration) }
-    for table in retired.reversed() {
-      _ = try await node.session.execute("DROP TABLE IF EXISTS \(table.qualifiedRetiredName)")
-    }
-    node.log.info("the users and encode jobs of format 1 were migrated")
-  }
-
-  /// Format 1 may have a row on one replica alone. ALL is never met by fewer nodes than the replication factor.
-  private var everyReplica: Consistency {
-    let nodes = node.metadata.snapshot.members.count
-    guard nodes < (schema.keyspaces[Self.keyspace]?.replication.placement?.factor ?? 1) else { return .all }
-    return [.one, .two, .three][min(nodes, 3) - 1]
-  }
-}
-
-extension Node {
-  /// The first live member with this release or a newer one upgrades the services' tables for all.
-  var isResponsibleForSchema: Bool {
-    let able = metadata.snapshot.members.map(\.hostID).filter {
-      metadata.isAlive($0) && peers.agreedLevel(with: $0) == peers.supportedLevel
-    }
-    return able.min() == metadata.snapshot.localHostID
+  private func failure(of statement: String) async -> QueryFailure? {
+    // In a large cluster, creating all tables takes longer than a request may wait.
+    do { _ = try await node.session.execute(statement, options: SessionOptions(context: nil)) } catch { return error }
+    return nil
   }
 }

@@ -25,10 +25,8 @@ final class StatementAuditor: Service {
   /// Entries that found no room, by client. Beyond `maxGaps` clients they are counted under nil.
   private var gaps: [ClientIdentity?: Int] = [:]
 
-  var routes: [Route] { [] }
-
-  var jobs: [BackgroundJob] {
-    [BackgroundJob("record_audit_gaps", every: .seconds(5)) { _ in await self.recordGaps() }]
+  var independentJobs: [BackgroundJob] {
+    [BackgroundJob("record_audit_gaps", every: .seconds(5), acceptsOneReplica: true) { _ in await self.recordGaps() }]
   }
 
   var findings: [ServiceFinding] {

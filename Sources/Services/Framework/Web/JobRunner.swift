@@ -7,6 +7,7 @@ import World
 public final class JobRunner {
   private final class Entry {
     let job: BackgroundJob
+    let needsTables: Bool
     var timer: RepeatingTimer?
     var task: SpawnedTask?
     var isBusy = false
@@ -15,8 +16,14 @@ public final class JobRunner {
     /// Its last failure, if there are words for it.
     var problem: Problem?
 
-    init(_ job: BackgroundJob) { self.job = job }
+    init(_ job: BackgroundJob, needsTables: Bool) {
+      self.job = job
+      self.needsTables = needsTables
+    }
   }
+
+  /// Whether the services' tables exist.
+  public var hasTables: () -> Bool = { true }
 
   let pauses: JobPauses
   private let world: World
@@ -42,8 +49,9 @@ public final class JobRunner {
     self.init(world: world, session: session, isHeld: nil, owns: owns)
   }
 
-  public func start(_ jobs: [BackgroundJob]) {
-    for entry in jobs.map(Entry.init) {
+  /// - Parameter needsTables: whether their rounds wait for `hasTables`.
+  public func start(_ jobs: [BackgroundJob], needsTables: Bool = true) {
+    for entry in jobs.map({ Entry($0, needsTables: needsTables) }) {
       world.jobs.register(entry.job.name)
       entry.timer = world.timers.every(entry.job.interval) { [weak self, weak entry] in
         if let entry { self?.beginRound(of: entry) }
@@ -62,13 +70,13 @@ public final class JobRunner {
 
   /// Each round has its own `RequestContext`, which tells it at which consistency it was answered.
   private func beginRound(of entry: Entry) {
-    guard !entry.isBusy, !isHeld() else { return }
+    guard !entry.isBusy, !isHeld(), !entry.needsTables || hasTables() else { return }
     entry.isBusy = true
     entry.task = RequestContext(id: "").starting {
       world.spawner.spawn { [self] in
         defer { entry.isBusy = false }
         do {
-          if entry.job.isPausable, try await pauses.isPaused(entry.job.name) { return }
+          if entry.job.isPausable, try await isPaused(entry.job.name) { return }
           let round = JobRound(spawner: world.spawner, owns: owns)
           entry.round = round
           try await round.run(entry.job)
@@ -79,6 +87,11 @@ public final class JobRunner {
         }
       }
     }
+  }
+
+  private func isPaused(_ name: String) async throws -> Bool {
+    guard hasTables() else { return false }
+    return try await pauses.isPaused(name)
   }
 
   var pausableNames: [String] { entries.filter(\.job.isPausable).map(\.job.name).sorted() }
@@ -101,10 +114,8 @@ public final class JobRunner {
 }
 
 extension JobMonitor {
-  /// Records a failure, unless the job was stopped or its tables have not been created yet.
+  /// Records a failure, unless the job was stopped.
   public func report(_ error: any Error, of name: String) {
-    let lacksTables = (error as? QueryFailure)?.saysSchemaIsMissing ?? false
-    if Task.isCancelled || (lacksTables && areTablesPending()) { return }
-    failed(name, error)
+    if !Task.isCancelled { failed(name, error) }
   }
 }

@@ -37,7 +37,10 @@ public protocol Service: AnyObject {
   static var commands: [any DeclaredOperation] { get }
 
   var routes: [Route] { get }
+  /// They run once all services' tables and columns exist.
   var jobs: [BackgroundJob] { get }
+  /// Those that need no table of the services, and run also in a cluster that has none.
+  var independentJobs: [BackgroundJob] { get }
   /// Its metrics, besides its requests, which are counted by route.
   var gauges: [ServiceGauge] { get }
   /// What `marquee doctor` should say about how it is set up.
@@ -72,13 +75,11 @@ public protocol Service: AnyObject {
   func eraseAgain(account userID: UUID) async throws
   /// Those that it knows to be erased, for a table that is restored into the running cluster.
   func erased(among ids: PersonIDs) async throws -> Set<UUID>
-  /// Converts its rows of format 1. It may be called again, or on two nodes at once.
-  func migrate(_ migration: Format1Migration) async throws
   /// Takes part in every request of a listener.
   func configure(_ options: inout DispatcherOptions, for listener: RouteListener)
-  /// Called once, before its jobs start.
+  /// Called once, when its tables exist and before its `jobs` start.
   func start()
-  /// Requests under way end by themselves.
+  /// Requests under way end by themselves. It may not have been started.
   func stop()
   /// Writes what it has put off, after `stop`. The node waits a few seconds for it.
   func flush() async
@@ -90,6 +91,7 @@ extension Service {
   public static var commands: [any DeclaredOperation] { [] }
   public var routes: [Route] { [] }
   public var jobs: [BackgroundJob] { [] }
+  public var independentJobs: [BackgroundJob] { [] }
   public var gauges: [ServiceGauge] { [] }
   public var findings: [ServiceFinding] { [] }
   public var retentionRules: [RetentionRule] { [] }
@@ -106,7 +108,6 @@ extension Service {
   public func finish(_ restore: Restore) async throws {}
   public func eraseAgain(account userID: UUID) async throws {}
   public func erased(among ids: PersonIDs) async throws -> Set<UUID> { [] }
-  public func migrate(_ migration: Format1Migration) async throws {}
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {}
   public func start() {}
   public func stop() {}

@@ -1,0 +1,8 @@
+// The steps that convert the data of earlier releases. A new one takes the next number, and a file in this folder.
+
+import Web
+
+extension DataMigration {
+  /// In the order of their numbers.
+  static var all: [DataMigration] { [] }
+}
