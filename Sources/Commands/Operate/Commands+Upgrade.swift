@@ -6,15 +6,15 @@ import Connect
 import LocalSystem
 import Node
 import Web
-import World
 
 extension Command {
+  private static let what = "the feature level"
   private static let noLevels = "is not the admin port of an upgraded node; choose one with --node"
 
   public static var upgradeCommands: [Command] {
     [
-      .remote(["upgrade", "status"], "Shows the cluster's feature level and what blocks the next one.") { arguments in
-        describe(level: try read("/upgrade", arguments, missing: noLevels) { $0 })
+      UpgradeRoutes.status.command(what, summary: "Shows the cluster's feature level and what blocks the next one.") {
+        describe(level: try read($0.call.target, $0.arguments, missing: noLevels) { $0 })
       },
       .remote(
         ["upgrade", "check"], "Says whether a whole machine can be stopped now without losing a quorum.",
@@ -28,7 +28,7 @@ extension Command {
         return try arguments.words.first.map(check.verdict(on:)) ?? check.overview
       },
       .remote(
-        ["upgrade", "hold"], "Holds the feature level, so that a rollback stays possible.",
+        UpgradeRoutes.hold.declaration.command, "Holds the feature level, so that a rollback stays possible.",
         options: [
           OptionRule(
             name: "--hours", value: "N", help: "Whole hours from now, up to 8784; 0 ends the hold.", isRequired: true)
@@ -38,31 +38,14 @@ extension Command {
           + " the same node again."
       ) { arguments in
         let hours = try arguments.integer("--hours", in: 0...24 * 366, default: 0)
-        return try changeLevel(.put, "hold", HoldRequest(seconds: Int64(hours) * 3600).json, arguments)
+        let call = UpgradeRoutes.hold.call(input: HoldRequest(seconds: Int64(hours) * 3600))
+        return describe(level: try call.send(what, arguments).json)
       },
-      .remote(
-        ["upgrade", "finalize"], "Raises the feature level now, ignoring delays and holds.",
+      UpgradeRoutes.finalize.command(
+        what, summary: "Raises the feature level now, ignoring delays and holds.",
         notes: "Every node must be up and upgraded. A rollback to the previous release is not possible afterwards."
-      ) { try changeLevel(.post, "finalize", nil, $0) },
+      ) { describe(level: try $0.send().json) },
     ]
-  }
-
-  private static func changeLevel(
-    _ method: FetchMethod, _ action: String, _ body: JSON?, _ arguments: Arguments
-  ) throws -> CommandResult {
-    let client = try APIClient(arguments, scope: "operations", listener: .admin)
-    let status = try RealLoop.run { world in
-      let request = FetchRequest(
-        method, client.url("/upgrade/\(action)"), headers: client.headers(world, type: "application/json"),
-        body: .bytes(body?.utf8 ?? []))
-      do { return try await client.send(request, "the feature level", world: world) } catch let failure
-        as CommandFailure
-        where failure.problem == "not-found"
-      {
-        throw CommandFailure("\(client.node) \(noLevels)")
-      }
-    }
-    return describe(level: status)
   }
 
   private static func describe(level json: JSON) -> CommandResult {
@@ -74,6 +57,11 @@ extension Command {
         lines.append("A hold on \(status.waitingNode) keeps a newer release from raising it for \(time).")
       }
       return CommandResult(json, lines: lines)
+    }
+    guard status.level >= FeatureLevel.oldest.number else {
+      let first = "The cluster is at feature level \(status.level), and upgraded nodes do not serve yet:"
+      return CommandResult(
+        json, lines: ["\(first) \(FeatureLevel.fullStopRemedy)."] + status.obstacles.map { "  \($0)" })
     }
     var lines = [
       "The cluster is at feature level \(status.level). A rollback to the previous release is still possible.",

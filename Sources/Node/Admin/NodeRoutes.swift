@@ -96,7 +96,7 @@ enum NodeRoutes {
     }
   }
 
-  /// Says whether members could leave. A method of its own: an older release, which does not know it, removes nobody.
+  /// Says whether members could leave.
   /// - Parameter refusal: why they could not; nil: they could.
   static func tryRemoval(
     access: RouteAccess, among members: @escaping () -> [Member], _ refusal: @escaping ([UUID]) -> String?

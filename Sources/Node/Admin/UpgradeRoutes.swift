@@ -7,49 +7,41 @@ import Web
 import World
 
 /// Loop-bound.
-struct UpgradeRoutes {
+public struct UpgradeRoutes {
+  public static let status = Operation<NoContent, UpgradeStatus>(
+    .get, "/upgrade", access: .operations, listener: .admin, name: "featureLevel",
+    summary: "Returns the cluster's feature level and what blocks the next one.", command: ["upgrade", "status"],
+    answers: [(200, "The level.")])
+  public static let hold = Operation<HoldRequest, UpgradeStatus>(
+    .put, "/upgrade/hold", access: .operations, listener: .admin, name: "holdFeatureLevel",
+    summary: "Holds the feature level for a time, so that a rollback to the previous release stays possible.",
+    command: ["upgrade", "hold"], answers: [(200, "The level is held."), (507, "The hold cannot be stored.")])
+  public static let finalize = Operation<NoContent, UpgradeStatus>(
+    .post, "/upgrade/finalize", access: .operations, listener: .admin, name: "raiseFeatureLevel",
+    summary: "Raises the feature level now. A rollback is not possible afterwards.", command: ["upgrade", "finalize"],
+    answers: [(200, "The level was raised."), (409, "A node is down or runs an older release.")])
+
   unowned let node: Node
 
   var routes: [Route] {
     [
-      Route(
-        .get, "/upgrade", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
-        operation: "featureLevel", summary: "Returns the cluster's feature level and what blocks the next one.",
-        answers: [(200, "The level.")], result: .response(UpgradeStatus.self)
-      ) { _ in status },
-      Route(
-        .put, "/upgrade/hold", access: .operations, listener: .admin, operation: "holdFeatureLevel",
-        summary: "Holds the feature level for a time, so that a rollback to the previous release stays possible.",
-        body: .request(HoldRequest.self),
-        answers: [
-          (200, "The level is held."), (400, "The request is malformed."), (507, "The hold cannot be stored."),
-        ],
-        result: .response(UpgradeStatus.self)
-      ) { request in
-        try hold(seconds: try HoldRequest(request: request.json).seconds)
+      Self.status.route(access: NodeRoutes.reading(at: node.configuration.listen.admin)) { _, _ in status },
+      Self.hold.route { _, request in
+        try hold(seconds: request.seconds)
         return status
       },
-      Route(
-        .post, "/upgrade/finalize", access: .operations, listener: .admin, operation: "raiseFeatureLevel",
-        summary: "Raises the feature level now. A rollback is not possible afterwards.",
-        answers: [
-          (200, "The level was raised."), (409, "A node is down or runs an older release."),
-          (503, "Too few nodes are available."),
-        ],
-        result: .response(UpgradeStatus.self)
-      ) { _ in
+      Self.finalize.route { _, _ in
         try await raise()
         return status
       },
     ]
   }
 
-  private var status: WebResponse {
+  private var status: UpgradeStatus {
     let wait = node.levelRaiser.longestWait
-    return WebResponse(
-      UpgradeStatus(
-        level: Int(node.metadata.snapshot.level.number), supportedLevel: Int(node.peers.supportedLevel.number),
-        waitSeconds: Int64(wait.seconds), waitingNode: wait.address, obstacles: node.levelRaiser.obstacles))
+    return UpgradeStatus(
+      level: Int(node.metadata.snapshot.level.number), supportedLevel: Int(node.peers.supportedLevel.number),
+      waitSeconds: Int64(wait.seconds), waitingNode: wait.address, obstacles: node.levelRaiser.obstacles)
   }
 
   private func hold(seconds: Int64) throws(Problem) {
@@ -59,20 +51,22 @@ struct UpgradeRoutes {
   }
 
   private func raise() async throws(Problem) {
+    // A node that has just been upgraded may be about to add them.
+    _ = await wait { !node.levelRaiser.lacksTables() }
     let outcome: SchemaOutcome = await suspend { node.levelRaiser.raise(completion: $0) }
     switch outcome {
-    case .changed, .unchanged: if await hasRisen() { return }
+    // A node that has just started may apply the change a moment after the leader has answered.
+    case .changed, .unchanged:
+      if await wait(until: { node.metadata.snapshot.level >= node.peers.supportedLevel }) { return }
     case .failed(let why): throw Problem(409, "level", "The feature level cannot rise", why)
     case .conflict, .noLeader, .undecided, .overloaded: break
     }
     throw Problem(503, "level", "Too few nodes are available", "The level may still rise: see marquee upgrade status.")
   }
 
-  /// A node that has just started may apply the change a moment after the leader has answered.
-  private func hasRisen() async -> Bool {
-    for _ in 0..<50 where node.metadata.snapshot.level < node.peers.supportedLevel {
-      try? await node.world.spawner.sleep(.milliseconds(100))
-    }
-    return node.metadata.snapshot.level >= node.peers.supportedLevel
+  /// - Returns: whether the condition came true within five seconds.
+  private func wait(until isMet: () -> Bool) async -> Bool {
+    for _ in 0..<50 where !isMet() { try? await node.world.spawner.sleep(.milliseconds(100)) }
+    return isMet()
   }
 }
