@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """The names that programs rely on: commands, flags, configuration keys, routes, JSON fields, metrics and tables.
 
-  released_names.py      adds the names of the built binary (or $MARQUEE_BINARY) to released-names.txt
+  released_names.py      writes released-names.txt, given the last release's binary in $MARQUEE_BINARY
 
-The list only grows. Cluster/Processes/test_compatibility.py fails when the binary lacks a name that is in it.
+The list holds those of that binary's names that its manual showed. Write it again after each release.
+Cluster/Processes/test_compatibility.py fails when this release lacks one of them.
 """
 
 import json
+import os
 import re
+import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -17,7 +20,7 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 import steady_inserts
-from cluster import Cluster, address, request
+from cluster import ROOT, Cluster, address, request
 
 LIST = Path(__file__).resolve().parent / "released-names.txt"
 # These admin routes answer JSON whose fields the OpenAPI document does not list.
@@ -29,8 +32,7 @@ def recorded() -> set[str]:
 
 
 def command_names(cluster: Cluster) -> Iterator[str]:
-    # Older releases list every command without --all.
-    listing = cluster.marquee("help", "--all", check=False) or cluster.marquee("help")
+    listing = cluster.marquee("help", "--all")
     for command in re.findall(r"^  marquee (\S+(?: \S+)?)  ", listing, re.MULTILINE):
         yield f"command {command}"
         # The help of `config` continues with that of `config check`.
@@ -46,14 +48,20 @@ def configuration_keys(cluster: Cluster) -> Iterator[str]:
         yield f"key {section}.{key}" if indent else f"key {key}"
 
 
-def schema_fields(schema: dict[str, Any], prefix: str = "") -> Iterator[str]:
-    """The paths of all fields in a JSON Schema."""
+def schema_fields(
+    schema: dict[str, Any], named: dict[str, Any], prefix: str = "", outer: tuple[str, ...] = ()
+) -> Iterator[str]:
+    """The paths of all fields in a JSON Schema. `named` has the schemas that it may refer to."""
+    if reference := schema.get("$ref"):
+        if reference not in outer:
+            yield from schema_fields(named[reference.split("/")[-1]], named, prefix, (*outer, reference))
+        return
     for name, member in schema.get("properties", {}).items():
         yield prefix + name
-        yield from schema_fields(member, f"{prefix}{name}.")
-    for inner in [schema.get("items"), *schema.get("anyOf", []), *schema.get("oneOf", [])]:
+        yield from schema_fields(member, named, f"{prefix}{name}.", outer)
+    for inner in [schema.get("items"), *schema.get("allOf", []), *schema.get("anyOf", []), *schema.get("oneOf", [])]:
         if inner:
-            yield from schema_fields(inner, prefix)
+            yield from schema_fields(inner, named, prefix, outer)
 
 
 def value_fields(value: object, prefix: str = "") -> Iterator[str]:
@@ -67,8 +75,9 @@ def value_fields(value: object, prefix: str = "") -> Iterator[str]:
             yield from value_fields(item, prefix)
 
 
-def body_fields(body: dict[str, Any]) -> Iterator[str]:
-    return schema_fields(body.get("content", {}).get("application/json", {}).get("schema", {}))
+def body_fields(body: dict[str, Any], document: dict[str, Any]) -> Iterator[str]:
+    schema = body.get("content", {}).get("application/json", {}).get("schema", {})
+    return schema_fields(schema, document.get("components", {}).get("schemas", {}))
 
 
 def route_names(listener: str, document: dict[str, Any]) -> Iterator[str]:
@@ -80,17 +89,15 @@ def route_names(listener: str, document: dict[str, Any]) -> Iterator[str]:
             for parameter in operation.get("parameters", []):
                 if parameter.get("in") == "query":
                     yield f"field {route} query {parameter['name']}"
-            for field in body_fields(operation.get("requestBody", {})):
+            for field in body_fields(operation.get("requestBody", {}), document):
                 yield f"field {route} request {field}"
             for status, response in operation["responses"].items():
                 if status.startswith("2"):
-                    yield from (f"field {route} response {field}" for field in body_fields(response))
+                    yield from (f"field {route} response {field}" for field in body_fields(response, document))
 
 
 def get_json(port: int, path: str) -> Any:
-    """Empty where an older release does not have the route."""
-    status, _, body = request("GET", f"http://{address(1)}:{port}{path}")
-    return json.loads(body) if status == 200 else {}
+    return json.loads(request("GET", f"http://{address(1)}:{port}{path}")[2])
 
 
 def metric_names() -> Iterator[str]:
@@ -128,13 +135,42 @@ def current(directory: Path) -> set[str]:
         cluster.down()
 
 
+def last_release() -> str:
+    return (ROOT / "Cluster" / "last-release").read_text().split()[-1]
+
+
+class Manual:
+    """The code spans and blocks of the last release's manual."""
+
+    def __init__(self) -> None:
+        pages = ["README.md", "Cluster/docs/*.md"]
+        text = subprocess.check_output(["git", "grep", "-h", "", last_release(), "--", *pages], cwd=ROOT, text=True)
+        self.code = "\n".join(re.findall(r"```.*?```|`[^`\n]+`", text, re.DOTALL))
+        self.words = set(re.findall(r"\w+", self.code)) | set(re.findall(r"--[\w-]+", self.code))
+
+    def shows_path(self, path: str) -> bool:
+        # Most pages leave the API's prefix out.
+        pattern = re.escape(path.removeprefix("/api/v1")).replace(r"\*", r"[^/\s]+")
+        return re.search(pattern + r"(?![\w/-])", self.code) is not None
+
+    def shows(self, name: str) -> bool:
+        kind, *words = name.split()
+        if kind == "route":
+            return self.shows_path(words[2])
+        if kind == "field":
+            return self.shows_path(words[2]) and words[-1].split(".")[-1] in self.words
+        return all(part in self.words for word in words for part in re.findall(r"^--.+|\w+", word))
+
+
 def main() -> None:
     if sys.argv[1:]:
         sys.exit(__doc__)
+    if "MARQUEE_BINARY" not in os.environ:
+        sys.exit("name the binary of the release in Cluster/last-release in $MARQUEE_BINARY")
     with tempfile.TemporaryDirectory() as directory:
-        added = current(Path(directory)) - recorded()
-    LIST.write_text("".join(f"{name}\n" for name in sorted(recorded() | added)))
-    print(f"{len(added)} names added to {LIST.name}")
+        names = sorted(filter(Manual().shows, current(Path(directory))))
+    LIST.write_text("".join(f"{name}\n" for name in names))
+    print(f"{len(names)} names written to {LIST.name}")
 
 
 if __name__ == "__main__":
