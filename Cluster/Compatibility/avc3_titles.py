@@ -75,7 +75,7 @@ def encode_all(cluster: Cluster, directory: Path) -> None:
 
 @contextmanager
 def opened_with(directory: Path, names: Collection[str], days_later: int | None = 1) -> Iterator[Cluster]:
-    """The recorded cluster under this release, still at level 4, with only these of the avc3 titles."""
+    """The recorded cluster under this release, with only these of the avc3 titles."""
     with opened(directory, ARCHIVE, days_later, encoding="{workers: 4, chunk_s: 1}") as (cluster, expected):
         wait_for_schema(cluster)
         others = [name for name in expected["titles"] if name not in names]

@@ -15,12 +15,14 @@ import backups
 import data_formats
 import fake_clock
 import harness
-from api_calls import call, operate
-from cluster import TOOLS, Cluster, expect, wait_until
+import releases
+from api_calls import call, operate, report
+from cluster import MARQUEE, TOOLS, Cluster, expect, wait_until
 from data_formats import ADA, PROFILE, VIDEO, execute
 
 # What the recording release has read: the content of expected.json.
 Expected = dict[str, Any]
+UUID = re.compile(r"[0-9a-f-]{36}")
 
 
 def unpack(directory: Path, name: int | str) -> Expected:
@@ -47,7 +49,8 @@ def opened(
     (directory / "mail").mkdir()
     sections["mail"] = f"{{url: 'file:{directory}/mail', from: a@example.org}}"
     for file in directory.glob("cluster/node-*/marquee.yaml"):
-        text = file.read_text()
+        # Release 1 wrote this key, which is no longer known.
+        text = re.sub(r"(?m)^loops:.*\n", "", file.read_text())
         for name, value in sections.items():
             text = re.sub(rf"(?m)^{name}:.*\n(  .*\n)*", "", text) + f"\n{name}: {value}\n"
         file.write_text(text)
@@ -89,12 +92,20 @@ def wait_for_schema(cluster: Cluster) -> None:
 def expect_whole(cluster: Cluster, expected: Expected, number: int) -> None:
     """With no manual step, the rows and jobs are there, the title plays and resumes, and the queued job is done."""
     wait_for_schema(cluster)
+    if number < 5:
+        level = report(cluster, "upgrade", "status")["level"]
+        expect(level == releases.of(MARQUEE).level, f"after a full stop the feature level is {level}")
     editor = cluster.token(ADA, "content")
     queued = data_formats.finished(expected["queued_job"], editor)
     expect(queued["state"] == "published", f"the queued job ended as {queued}")
     for query, rows in data_formats.read_rows(expected["rows"]).items():
         wanted = expected["rows"][query]
         found = [row for row in rows if row.get("video_id") != repr("queued")]
+        if number == 1 and "marquee.encodes" in query:
+            # Format 1 stored a title on two nodes, and the cluster makes the third copy by itself.
+            for row, recorded in zip(found, wanted):
+                expect(set(UUID.findall(recorded["holders"])) <= set(UUID.findall(row["holders"])), f"{row} has moved")
+                row["holders"] = recorded["holders"]
         expect(wanted and found == wanted, f"{query} returned {found}, not {wanted}")
     for job in expected["jobs"]:
         # Format 2 stores a failure's code and details. The sentence for the code is the running release's.

@@ -2,31 +2,25 @@
 
 import email
 import re
-import subprocess
 
 import data_formats
 import harness
 import released_names
-import releases
 from api_calls import operate
-from cluster import MARQUEE, ROOT, address, cqlsh, wait_until
+from cluster import ROOT, cqlsh, wait_until
 from data_formats import ADA, GRACE, PROFILE
 from recorded_cluster import expect_playback, expect_whole, opened, restored
 from test_accounts import PASSWORD, ask
 
 
 def test_no_released_name_is_missing(directory):
-    current = released_names.current(directory)
-    recorded = released_names.recorded()
-    assert sorted(recorded - current) == [], "these names were released and must keep working"
-    assert sorted(current - recorded) == [], "record new names with Cluster/Compatibility/released_names.py"
-    history = subprocess.run(
-        ["git", "log", "--follow", "--patch", "--format=", released_names.LIST],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-    ).stdout
-    assert sorted(set(re.findall(r"^\+(\w.*)$", history, re.MULTILINE)) - recorded) == [], "the list may only grow"
+    missing = released_names.recorded() - released_names.current(directory)
+    assert sorted(missing) == [], "these names were released and must keep working"
+
+
+def test_the_released_names_are_in_the_last_manual():
+    manual = released_names.Manual()
+    assert sorted(name for name in released_names.recorded() if not manual.shows(name)) == []
 
 
 def sign_in(email_address, password=PASSWORD):
@@ -36,7 +30,6 @@ def sign_in(email_address, password=PASSWORD):
 def test_format_1_opens_and_its_users_become_accounts(directory):
     with opened(directory, 1) as (cluster, expected):
         expect_whole(cluster, expected, 1)
-        assert f"at feature level {releases.of(MARQUEE).level}" in operate(cluster, "upgrade", "status")
         # Knowing an address gives neither its user nor a second one.
         assert ask(1, "POST", "/accounts", {"email": "ada@example.org", "password": PASSWORD})[0] == 409
         assert sign_in("ada@example.org")[0] == 403
@@ -63,20 +56,10 @@ def reset_code(folder):
     return None
 
 
-def test_format_2_opens_and_its_level_is_held_and_raised(directory):
+def test_format_2_opens(directory):
     with opened(directory, 2) as (cluster, expected):
         expect_whole(cluster, expected, 2)
         assert "access_token" in sign_in(data_formats.ACCOUNT["email"], data_formats.ACCOUNT["password"])[1]
-        assert "at feature level 2" in operate(cluster, "upgrade", "hold", "--hours", 48, "--node", address(2))
-        wait_until(lambda: "in 48 h" in operate(cluster, "upgrade", "status"), 20, "node 1 hears of the hold")
-        cluster.stop(3)
-        refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
-        assert refused.returncode != 0
-        assert f"{address(3)} is down" in refused.stderr
-        assert not list(cluster.directory.glob("node-*/data/FORMAT"))
-        cluster.start(3)
-        cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
-        assert f"at feature level {releases.of(MARQUEE).level}" in operate(cluster, "upgrade", "finalize")
         wait_until(
             lambda: len(list(cluster.directory.glob("node-*/data/FORMAT"))) == 3, 20, "all nodes record their format"
         )

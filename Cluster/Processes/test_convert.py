@@ -54,9 +54,7 @@ def expect_converted(old: PublishedTitle, new: PublishedTitle) -> list[bool]:
 def test_a_title_of_level_4_is_listed_and_converted_once(directory: Path) -> None:
     with opened_with(directory, [EPISODE]) as cluster:
         old = PublishedTitle(cluster, EPISODE)
-        assert re.search("1 title has no avc1 ladder.*: bars-1 finish the upgrade", says(cluster, "doctor"))
-        assert "feature level" in says(cluster, "convert", EPISODE)
-        operate(cluster, "upgrade", "finalize")
+        assert re.search("1 title has no avc1 ladder.*: bars-1", says(cluster, "doctor"))
         assert "No such title" in says(cluster, "convert", "nothing")
         assert "bars-1 now has an avc1 ladder" in says(cluster, "convert", EPISODE)
         assert expect_converted(old, PublishedTitle(cluster, EPISODE)) == [False, True]
@@ -68,7 +66,6 @@ def test_a_title_of_level_4_is_listed_and_converted_once(directory: Path) -> Non
 @pytest.mark.slow
 def test_titles_of_level_4_are_converted_and_restored(directory: Path) -> None:
     with opened_with(directory, TARGETS, days_later=None) as cluster:
-        operate(cluster, "upgrade", "finalize")
         old = {name: PublishedTitle(cluster, name) for name in TARGETS}
         # Rows of release 3 have no codec strings. These two columns always have one timestamp.
         variants = [{k: v for k, v in one.items() if k != "codec_string"} for one in old["none"].encoding["variants"]]

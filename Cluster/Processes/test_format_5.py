@@ -5,7 +5,7 @@ import releases
 from api_calls import API, call, operate, report
 from billing import Customer
 from cassandra.auth import PlainTextAuthProvider
-from cluster import MARQUEE, Cluster, request, wait_until
+from cluster import MARQUEE, Cluster, address, request, wait_until
 from recorded_cluster import expect_frames, expect_whole, opened
 from release_5_data import (
     BUYER,
@@ -41,6 +41,13 @@ def test_format_5_opens_whole_and_does_the_work_that_was_left(directory):
 @pytest.mark.slow
 def test_format_5_works_at_the_newest_level(directory):
     with opened(directory, 5) as (cluster, expected):
+        assert report(cluster, "upgrade", "hold", "--hours", 48, "--node", address(2))["level"] == 5
+        wait_until(lambda: "in 48 h" in operate(cluster, "upgrade", "status"), 20, "node 1 hears of the hold")
+        cluster.stop(3)
+        refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
+        assert refused.returncode != 0 and f"{address(3)} is down" in refused.stderr
+        assert [file.read_bytes()[:2] for file in cluster.directory.glob("node-*/data/FORMAT")] == [b"5\n"] * 3
+        cluster.start(3)
         cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
         assert report(cluster, "upgrade", "finalize")["level"] == releases.of(MARQUEE).level
         expect_whole(cluster, expected, 5)

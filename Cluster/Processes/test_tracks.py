@@ -298,7 +298,6 @@ def test_titles_of_earlier_releases_take_new_tracks(directory, number):
     dub = tones(directory / "dub.wav", data_formats.FRAMES / 25)
     with opened(directory, number) as (cluster, expected):
         expect_whole(cluster, expected, number)
-        operate(cluster, "upgrade", "finalize")
         title = Title.of_job(cluster, data_formats.VIDEO, expected["queued_job"])
         wait_until(lambda: "the schema is up to date" in operate(cluster, "schema", "apply", "--dry-run"), 90, "tables")
         before = video_files(title)

@@ -18,6 +18,7 @@ import releases
 import service_data
 import steady_inserts
 from cluster import address, cqlsh, expect, request, wait_until
+from recorded_cluster import expect_playback, opened
 from test_accounts import ask, sign_up
 from titles import ffmpeg
 from upgrade_load import ServiceLoad
@@ -159,3 +160,33 @@ def expect_refusal_of(old, cluster):
     finally:
         node.kill()
         node.wait()
+
+
+@pytest.mark.slow
+def test_a_rolling_upgrade_below_level_5_is_refused_and_the_older_release_can_be_put_back(directory, monkeypatch):
+    new = binaries.MARQUEE
+    monkeypatch.setattr(binaries, "MARQUEE", releases.last_binary())
+    with opened(directory, 4) as (cluster, _):
+        # With two nodes, the new release has the majority of the metadata log.
+        folders = [cluster.directory / f"node-{node}" for node in (1, 2)]
+        for node in (1, 2):
+            cluster.stop(node)
+        with (directory / "new.log").open("w") as log:
+            nodes = [subprocess.Popen([new, "serve", "--config", f / "marquee.yaml"], stderr=log) for f in folders]
+        try:
+            wait_until(lambda: "Stop all nodes" in cluster.log_tail(3, 200), 30, "the old node logs the remedy")
+            waits = f"{address(3)} is down or runs an older release"
+            wait_until(lambda: waits in (directory / "new.log").read_text(), 30, "the new nodes say what they wait for")
+            status, problem = ask(1, "POST", "/sessions", data_formats.ACCOUNT)
+            assert status == 503 and "Stop all nodes" in problem["detail"]
+            assert request("GET", f"http://{address(1)}:10000/health")[0] == 503
+            shown = subprocess.check_output([new, "upgrade", "status", "--node", address(1)], text=True)
+            assert "Stop all nodes" in shown
+        finally:
+            for process in nodes:
+                process.terminate()
+                process.wait()
+        assert [(folder / "data/FORMAT").read_bytes()[:2] for folder in folders] == [b"4\n"] * 2
+        cluster.up()
+        wait_until(lambda: ask(1, "POST", "/sessions", data_formats.ACCOUNT)[0] < 300, 60, "the old release serves")
+        expect_playback(cluster)
