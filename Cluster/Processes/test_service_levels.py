@@ -18,8 +18,7 @@ SCAN = "SELECT count(*) FROM t.a"
 
 
 def login(role):
-    # The node completes the marquee keyspace with a hundred changes, and the driver would reread each one.
-    return session(auth_provider=PlainTextAuthProvider(role, PASSWORD), schema_metadata_enabled=False)
+    return session(auth_provider=PlainTextAuthProvider(role, PASSWORD))
 
 
 def create_audit_table(owner, copies):
@@ -95,7 +94,7 @@ def test_a_roles_service_level_load_and_audit_trail(directory):
 
 def test_audited_reads_that_find_no_room_are_counted(directory):
     reads = 1600
-    with running_cluster(directory, 2, "audit_read_tables: [t.private, t.typo]\n") as cluster, login("") as owner:
+    with running_cluster(directory, 2, "audit_read_tables: [t.private, t.typo]\n") as cluster, session() as owner:
         create_audit_table(owner, copies=2)
         owner.execute(KEYSPACE % 2)
         owner.execute("CREATE TABLE t.private (k text PRIMARY KEY)")
