@@ -208,8 +208,8 @@ let modules: [Module] = [
     ], tests: ["Access", "Checkers", "Query", "TestStore", "TestStripe", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Content/Licensing",
-    imports: ["Base", "HTTP", "CCountries", "Sessions", "Titles", "Web", "World"],
-    tests: ["Access", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "CCountries", "HTTP", "Sessions", "Titles", "Web", "World"],
+    tests: ["Access", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Content/Artwork",
     imports: ["Base", "Crypto", "HTTP", "Media", "Sessions", "Titles", "Web", "World"],

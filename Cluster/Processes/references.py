@@ -96,12 +96,6 @@ def configuration_page(node: dict[str, Any], edge: dict[str, Any]) -> str:
     return page("Configuration reference", blocks)
 
 
-def levels_page(version: dict[str, Any]) -> str:
-    rows = ([str(one["level"]), one["summary"], f"`{one['name']}`"] for one in version["features"])
-    introduction = "What each [feature level](upgrading.md#feature-levels) turns on. A new cluster has all of it."
-    return page("Feature level reference", [introduction, table(["Level", "Feature", "Name in the code"], rows)])
-
-
 def metric_rows(host: str) -> list[list[str]]:
     """Empty until every metric has a sample, since only samples show the labels."""
     rows = []
@@ -152,7 +146,6 @@ def pages(directory: Path) -> dict[Path, str]:
         DOCS / "reference-configuration.md": configuration_page(
             json.loads(cluster.marquee("config", "--json")), json.loads(cluster.marquee("edge", "config", "--json"))
         ),
-        DOCS / "reference-feature-levels.md": levels_page(json.loads(cluster.marquee("version", "--json"))),
         DOCS / "reference-metrics.md": metrics_page(cluster),
         ROOT / "Cluster" / "schema" / "marquee.cql": cluster.marquee("schema", "print", "marquee").rstrip() + "\n",
         ROOT / "Cluster" / "schema" / "strong.cql": cluster.marquee("schema", "print", "marquee_strong").rstrip()

@@ -120,12 +120,12 @@ def test_every_command_and_flag_exists(commands):
 
 
 def test_every_metric_in_the_runbook_exists():
-    released = (ROOT / "Cluster" / "Compatibility" / "released-names.txt").read_text().splitlines()
+    known = set(re.findall(r"marquee_\w+", read(DOCS / "reference-metrics.md").text))
     text = "".join(read(DOCS / name).text for name in ("runbook.md", "monitoring.md", "topology.md"))
     mentioned = set(re.findall(r"marquee_\w+", text))
     mentioned.discard("marquee_strong")  # A keyspace.
     assert mentioned
-    assert {name for name in mentioned if f"metric {name}" not in released} == set()
+    assert mentioned - known == set()
 
 
 def test_the_checks_find_mistakes(commands):

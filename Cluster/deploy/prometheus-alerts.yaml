@@ -378,7 +378,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} crashed {{ $value | humanizeDuration }} ago."
-          runbook: crashes.md#a-node-has-crashed
+          runbook: runbook.md#a-node-has-crashed
       - alert: MarqueeBackupMissing
         expr: max by (job) (marquee_backup_restorable_timestamp_seconds) == 0 and max by (job) (marquee_backup_continuous) == 1
         for: 6h

@@ -164,7 +164,7 @@ final class Assembly {
   private lazy var accountStore: AccountStore = {
     let signOuts = SignOutList(
       session: session(of: "accounts"), clock: world.clock,
-      isReliable: { [host] in host.isInStep(for: .signOutList) })
+      isReliable: { [host] in host.isClockRight })
     return AccountStore(session: accountSession, signOuts: signOuts, world: world)
   }()
 
@@ -179,9 +179,9 @@ final class Assembly {
   private lazy var streams: Streams = {
     let leases = StreamLeases(
       session: accountSession, secrets: host.secrets, clock: world.clock,
-      isReliable: { [host] in host.isInStep(for: .streamLeases) })
+      isReliable: { [host] in host.isClockRight })
     let watched = WatchedStreams(watchers: accountStore.watchers, world: world) { [host] in
-      host.isInStep(for: .watchedStreams)
+      host.isClockRight
     }
     return Streams(
       store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing?.seller,
@@ -217,7 +217,7 @@ final class Assembly {
     let catalog = CatalogService(
       session: session, shelf: shelf, world: world, brand: brand, featureLevel: { [host] in host.featureLevel },
       upheavals: { [host] in host.upheavals },
-      sweepSharers: { [host] in host.isInStep(for: .sharedReads) ? host.members.count : 1 },
+      sweepSharers: { [host] in host.isClockRight ? host.members.count : 1 },
       nodeCount: { [host] in host.members.count })
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
       catalog?.touched(String(decoding: key, as: UTF8.self))
@@ -235,7 +235,7 @@ final class Assembly {
 
   private lazy var takeDowns = TakeDowns(
     session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
-    isVersioned: { [host] in host.isInStep(for: .versionedTakeDowns) })
+    isVersioned: { [host] in host.isClockRight })
 
   private lazy var converter = Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work)
 

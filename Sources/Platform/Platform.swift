@@ -67,12 +67,12 @@ public enum Platform {
       + [{ try values[CDNSettings.self].check(behind: values[ProxySettings.self]) }]
   }
 
-  public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } }
+  public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } + [FinishedMigrations.table] }
 
   public static var commands: [any DeclaredOperation] { Module.all.flatMap { $0.type.commands } }
 
   public static func modules(_ outside: Outside) -> ServiceModules {
-    ServiceModules(tables: tables) { host in
+    ServiceModules(tables: tables, retiredTables: Format1Tables.all, migrations: DataMigration.all) { host in
       let assembly = try Assembly(host, outside)
       return (try Module.all.compactMap { try $0.make(assembly) }, assembly.authorization)
     }

@@ -120,8 +120,7 @@ private final class OneProfile: StatementRunner {
     var trouble: NodeRoutes.Trouble? = .notReady
     let operators = Site(
       NodeRoutes.admin(
-        reading: NodeRoutes.reading(at: Endpoint("127.0.0.3", 10_000)), metrics: { "up 1\n" }, trouble: { trouble },
-        documents: [.init(path: "/status", operation: "status", summary: "") { .object(["nodes": .array([])]) }]))
+        reading: NodeRoutes.reading(at: Endpoint("127.0.0.3", 10_000)), metrics: { "up 1\n" }, trouble: { trouble }))
     let metrics = try operators.get("/metrics")
     #expect(metrics.header("Content-Type") == "text/plain; version=0.0.4; charset=utf-8")
     #expect(metrics.text == "up 1\n")
@@ -130,18 +129,17 @@ private final class OneProfile: StatementRunner {
     let health = try operators.get("/health")
     #expect(health.status == 503)
     #expect(health.text == #"{"status":"takes no writes","why":"the disk is full"}"#)
-    #expect(try operators.get("/status").status == 200)
   }
 
   /// Where others than this machine reach the listener, its answers are told to operators alone.
   @Test(arguments: ["10.0.0.1", "0.0.0.0", "::", "2001:db8::1"])
   func readingFromElsewhereAsksForAToken(address: String) throws {
-    let operators = Site(
-      NodeRoutes.admin(
-        reading: NodeRoutes.reading(at: Endpoint(address, 10_000)), metrics: { "up 1\n" }, trouble: { nil },
-        documents: [.init(path: "/status", operation: "status", summary: "") { .object(["nodes": .array([])]) }]))
+    let reading = NodeRoutes.reading(at: Endpoint(address, 10_000))
+    var table = NodeRoutes.admin(reading: reading, metrics: { "up 1\n" }, trouble: { nil })
+    table.add(AdminRoutes.ring.route(access: reading) { _, _ in .blank })
+    let operators = Site(table)
     #expect(try operators.get("/health").status == 200)
-    for path in ["/metrics", "/status"] {
+    for path in ["/metrics", "/ring"] {
       #expect(try operators.get(path).status == 401)
       #expect(try operators.get(path, "Authorization: Bearer \(operators.token())").status == 403)
       let token = operators.token(subject: "prometheus", scopes: ["operations"])

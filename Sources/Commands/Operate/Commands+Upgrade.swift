@@ -14,7 +14,7 @@ extension Command {
   public static var upgradeCommands: [Command] {
     [
       UpgradeRoutes.status.command(what, summary: "Shows the cluster's feature level and what blocks the next one.") {
-        describe(level: try read($0.call.target, $0.arguments, missing: noLevels) { $0 })
+        describe(level: try $0.call.read($0.arguments, missing: noLevels).json)
       },
       .remote(
         ["upgrade", "check"], "Says whether a whole machine can be stopped now without losing a quorum.",
@@ -23,8 +23,7 @@ extension Command {
           "MACHINE is a rack from `marquee status`, or the address of one of its nodes. Exits with 1 if stopping it is"
           + " not safe. Without MACHINE, lists all machines."
       ) { arguments in
-        let json = try read(MachineReport.path, arguments, missing: noLevels) { $0 }
-        let check = RestartCheck(report: MachineReport(response: json))
+        let check = RestartCheck(report: try AdminRoutes.machines.call().read(arguments, missing: noLevels).value)
         return try arguments.words.first.map(check.verdict(on:)) ?? check.overview
       },
       .remote(

@@ -43,8 +43,7 @@ public struct AdminRoutes {
 
   func table(metrics: NodeMetrics) -> RouteTable {
     var table = NodeRoutes.admin(
-      services, reading: host.readingAccess, metrics: { metrics.text }, trouble: { [unowned node] in node.trouble },
-      documents: [])
+      services, reading: host.readingAccess, metrics: { metrics.text }, trouble: { [unowned node] in node.trouble })
     let controls = NodeControls(node: node)
     let reporter = NodeReporter(node: node, controls: controls, compactions: host.compactions)
     let maintenance =

@@ -11,9 +11,6 @@ import World
 
 /// Routes about the node.
 enum NodeRoutes {
-  /// What the services' tables lack; POST adds it.
-  static let schemaPath = "/schema"
-
   enum Trouble {
     /// It starts or stops.
     case notReady
@@ -27,7 +24,7 @@ enum NodeRoutes {
     -> RouteTable
   {
     var table = RouteTable(services.flatMap(\.routes).filter { $0.listener == .api } + more)
-    table.add(health(listener: .api, operation: "health", trouble))
+    table.add(health(NodeOperations.health, trouble))
     table.addDocument(version: version)
     return table
   }
@@ -37,15 +34,6 @@ enum NodeRoutes {
     InternetAddress.isLoopback(listener.host) ? .open : .operations
   }
 
-  /// JSON that is made when it is asked for.
-  struct Document {
-    var path: String
-    var operation: String
-    var summary: String
-    var result = RouteBody.freeForm
-    var make: () async throws -> JSON
-  }
-
   /// The operators' listener.
   /// - Parameters:
   ///   - reading: what is asked of who reads; `/health` is told to everybody, as on the API's listener.
@@ -53,27 +41,15 @@ enum NodeRoutes {
   ///   - trouble: why the node does not do all that it should; nil: it does.
   static func admin(
     _ services: [any Service] = [], reading: RouteAccess, metrics: @escaping () -> String,
-    trouble: @escaping () -> Trouble?,
-    documents: [Document]
+    trouble: @escaping () -> Trouble?
   ) -> RouteTable {
     var table = RouteTable([
-      health(listener: .admin, operation: "adminHealth", trouble),
-      Route(
-        .get, "/metrics", access: reading == .open ? .open : .scope("metrics"), listener: .admin, operation: "metrics",
-        summary: "Returns the metrics in the Prometheus text format. The scope operations includes the scope metrics.",
-        answers: [(200, "Metrics.")], result: .binary
-      ) { _ in
+      health(NodeOperations.adminHealth, trouble),
+      NodeOperations.metrics.rawRoute(access: reading == .open ? .open : nil) { _ in
         WebResponse(200, contentType: "text/plain; version=0.0.4; charset=utf-8", bytes: [UInt8](metrics().utf8))
       },
     ])
     for route in services.flatMap(\.routes) where route.listener == .admin { table.add(route) }
-    for document in documents {
-      table.add(
-        Route(
-          .get, document.path, access: reading, listener: .admin, operation: document.operation,
-          summary: document.summary, answers: [(200, "JSON.")], result: document.result
-        ) { _ in WebResponse(json: try await document.make()) })
-    }
     return table
   }
 
@@ -82,14 +58,7 @@ enum NodeRoutes {
   static func removeMembers(
     among members: @escaping () -> [Member], _ remove: @escaping ([UUID], @escaping (String?) -> Void) -> Void
   ) -> Route {
-    Route(
-      .delete, "/members/{host_ids}", access: .operations, listener: .admin, operation: "removeMembers",
-      summary: "Decommissions this node (local, or a list of host IDs that includes it), or removes dead nodes.",
-      answers: [
-        (202, "The removal has started; /ring shows its progress."), (400, "A host ID is not valid."),
-        (409, "The node cannot leave; see detail."),
-      ]
-    ) { request in
+    NodeOperations.removeMembers.rawRoute { request in
       let hostIDs = try hostIDs(request, among: members())
       if let refusal = await suspend({ remove(hostIDs, $0) }) { throw staying(refusal) }
       return WebResponse(202)
@@ -101,13 +70,7 @@ enum NodeRoutes {
   static func tryRemoval(
     access: RouteAccess, among members: @escaping () -> [Member], _ refusal: @escaping ([UUID]) -> String?
   ) -> Route {
-    Route(
-      .get, "/members/{host_ids}", access: access, listener: .admin, operation: "tryRemoval",
-      summary: "Checks whether DELETE would be accepted, without changing anything.",
-      answers: [
-        (204, "It would be accepted."), (400, "A host ID is not valid."), (409, "It would be refused; see detail."),
-      ]
-    ) { request in
+    NodeOperations.tryRemoval.rawRoute(access: access) { request in
       if let refusal = refusal(try hostIDs(request, among: members())) { throw staying(refusal) }
       return WebResponse(204)
     }
@@ -117,14 +80,7 @@ enum NodeRoutes {
   static func abandonMembers(
     among members: @escaping () -> [Member], _ abandon: @escaping ([UUID], @escaping (String?) -> Void) -> Void
   ) -> Route {
-    Route(
-      .delete, "/lost-members/{host_ids}", access: .operations, listener: .admin, operation: "abandonMembers",
-      summary: "Removes dead nodes even if too few replicas remain. Data that only they stored is lost.",
-      answers: [
-        (202, "The removal has started; /ring shows its progress."), (400, "A host ID is not valid."),
-        (409, "The nodes cannot leave; see detail."),
-      ]
-    ) { request in
+    NodeOperations.abandonMembers.rawRoute { request in
       let hostIDs = try hostIDs(request, among: members())
       if let refusal = await suspend({ abandon(hostIDs, $0) }) { throw staying(refusal) }
       return WebResponse(202)
@@ -151,15 +107,7 @@ enum NodeRoutes {
   /// Makes the services' tables those of this release.
   /// - Parameter upgrade: does it, unless there are obstacles.
   static func upgradeSchema(_ upgrade: @escaping () async throws(QueryFailure) -> SchemaUpgrade) -> Route {
-    Route(
-      .post, schemaPath, access: .operations, listener: .admin, operation: "upgradeSchema",
-      summary: "Creates the services' keyspace and tables, or upgrades those of an older release.",
-      answers: [
-        (200, "The statements that were run."), (409, "An existing table conflicts; see detail."),
-        (503, "Too few nodes are available."),
-      ],
-      result: .response(SchemaChanges.self)
-    ) { _ in
+    NodeOperations.upgradeSchema.rawRoute { _ in
       let done: SchemaUpgrade
       do throws(QueryFailure) { done = try await upgrade() } catch {
         // Whoever orders changes had no majority.
@@ -176,14 +124,9 @@ enum NodeRoutes {
   }
 
   private static func health(
-    listener: RouteListener, operation: String, _ trouble: @escaping () -> Trouble?
+    _ operation: Operation<NoContent, NoContent>, _ trouble: @escaping () -> Trouble?
   ) -> Route {
-    Route(
-      .get, "/health", access: .open, listener: listener, priority: .cluster, operation: operation,
-      summary: "Reports whether the node is serving requests.",
-      answers: [(200, "The node is healthy."), (503, "The node is starting, stopping or rejecting writes.")],
-      result: .response(HealthStatus.self), failure: .response(HealthFailure.self)
-    ) { _ in
+    operation.rawRoute(failure: .response(HealthFailure.self)) { _ in
       switch trouble() {
       case nil: WebResponse(HealthStatus(status: "ok"))
       case .notReady: WebResponse(HealthFailure(status: "not ready"), status: 503)

@@ -30,7 +30,6 @@ public struct StoreReport: APIObject, Sendable {
     }
   }
 
-  public static let path = "/store"
   public static let blank = Self()
   var isExternal = false
   var datacenter: String?

@@ -26,7 +26,6 @@ public struct MachineReport: APIObject, Sendable {
   }
 
   public static let blank = Self()
-  public static let path = "/machines"
   public var machines: [Machine] = []
 
   public mutating func list(_ field: inout APIFields) {

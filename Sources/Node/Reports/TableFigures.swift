@@ -42,10 +42,8 @@ extension Node {
   /// The tables that `/ring` and the metrics describe.
   var reportedTables: [Table] { Array(metadata.snapshot.schema.tables.prefix(Self.maxReportedTables)) }
 
-  /// A Unix time; nil if this node has no range of the table, or the feature level does not allow repair.
-  func oldestRepairSeconds(of table: Table) -> Int64? {
-    repairs.refusal == nil ? repairs.oldestRepairSeconds(of: table) : nil
-  }
+  /// A Unix time; nil if this node has no range of the table.
+  func oldestRepairSeconds(of table: Table) -> Int64? { repairs.oldestRepairSeconds(of: table) }
 
   /// In seconds, by the cluster's clock.
   func age(ofRepairAt seconds: Int64?) -> Int64? { seconds.map { max(0, coordinator.nowSeconds - $0) } }

@@ -154,7 +154,7 @@ final class LocalSnapshots {
   private static func deservesSnapshot(_ table: Table, in schema: Schema) -> Bool {
     let isOfClusterRestore = schema.keyspaces[StoredTables.restoreKeyspace] != nil
     let isOfTableRestore = table.options.comment.hasPrefix(SchemaScript.unfinished) && table.name.contains("restoring_")
-    let isMigrated = table.keyspace == "marquee" && table.name.hasSuffix(Format1Tables.retiredName(""))
+    let isMigrated = table.keyspace == "marquee" && table.name.hasSuffix("_format1")
     let isDeclined = table.options.others["allow_auto_snapshot"] == "false"
     return !(isOfClusterRestore || isOfTableRestore || isMigrated || isDeclined)
   }

@@ -4,5 +4,7 @@ import Web
 
 extension DataMigration {
   /// In the order of their numbers.
-  static var all: [DataMigration] { [] }
+  static var all: [DataMigration] {
+    [.format1Users, .format1Jobs, .countingMarks, .emailShards, .chargeNotices, .fleetPlans, .outdatedJobs]
+  }
 }

@@ -18,6 +18,6 @@ extension CountingCluster {
   public init(_ host: any ServiceHost) {
     self.init(
       session: host.session, level: { host.featureLevel }, nodes: { host.members.map(\.datacenter) },
-      isClockRight: { host.isInStep(for: .eventsByMinute) })
+      isClockRight: { host.isClockRight })
   }
 }

@@ -57,3 +57,42 @@ public struct MigrationContext {
     } while options.pagingState != nil
   }
 }
+
+/// A table of the main keyspace whose primary key has changed. One with the old key is renamed out of the way. While it
+/// exists, services wait and the steps that hold them run. The last of those drops it.
+public struct RetiredTable {
+  public let name: String
+  public let newName: String
+  /// Tells the old layout by its columns' names.
+  public let isOld: (Set<String>) -> Bool
+
+  public init(_ name: String, renamedTo newName: String, isOld: @escaping (Set<String>) -> Bool) {
+    self.name = name
+    self.newName = newName
+    self.isOld = isOld
+  }
+}
+
+/// The numbers of the migration steps that have finished. Loop-bound.
+public struct FinishedMigrations {
+  public static let table = ServiceTable(
+    "marquee.migration_steps",
+    "The steps that have converted earlier releases' data, in one partition (scope is 'all').",
+    "(scope TEXT, step INT, finished_at TIMESTAMP, PRIMARY KEY ((scope), step))")
+
+  private let session: Session
+
+  public init(session: Session) { self.session = session }
+
+  public func numbers() async throws(QueryFailure) -> Set<Int> {
+    let rows = try await session.execute(
+      "SELECT step FROM marquee.migration_steps WHERE scope = 'all'", options: SessionOptions(consistency: .quorum))
+    return Set(try rows.map { row throws(QueryFailure) in try row.required("step") })
+  }
+
+  public func add(_ number: Int, milliseconds: Int64) async throws(QueryFailure) {
+    _ = try await session.execute(
+      "INSERT INTO marquee.migration_steps (scope, step, finished_at) VALUES ('all', ?, ?)",
+      [.int(number), .timestamp(milliseconds)], options: SessionOptions(consistency: .quorum))
+  }
+}

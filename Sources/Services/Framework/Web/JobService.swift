@@ -21,6 +21,10 @@ public final class JobService: Service {
   /// What cannot be read does not hide the rest: the list matters most when the store is in trouble.
   private func list() async -> WorkList {
     var list = WorkList()
+    guard host.jobRunner.hasTables() else {
+      list.jobs = host.jobRunner.items(paused: []) + host.work
+      return list
+    }
     var names: Set<String> = []
     do { names = try await host.jobRunner.pauses.read() } catch { list.problems.append(Problem(error).text) }
     list.jobs = host.jobRunner.items(paused: names) + host.work

@@ -38,8 +38,7 @@ public final class RetentionService: Service {
   }
 
   private func apply(in round: JobRound) async throws {
-    // A node whose clock is wrong has no live address.
-    guard host.liveAddress(of: host.hostID) != nil else { return }
+    guard host.isClockRight else { return }
     let instant = host.world.clock.now
     let rules = host.services.flatMap(\.retentionRules).filter {
       round.owns($0.table) && instant >= (idleUntil[$0.table] ?? instant)

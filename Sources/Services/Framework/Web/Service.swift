@@ -139,20 +139,6 @@ public struct ServiceFinding {
   }
 }
 
-public struct Format1Migration {
-  public let session: Session
-  /// With a consistency level at which every row is found.
-  public let options: SessionOptions
-  /// By a table's name, the qualified name of the table that has its old rows, while that exists.
-  public let retiredTables: [String: String]
-
-  public init(session: Session, options: SessionOptions, retiredTables: [String: String]) {
-    self.session = session
-    self.options = options
-    self.retiredTables = retiredTables
-  }
-}
-
 /// A number that goes up and down; only up, where its name ends in `_total`.
 public struct ServiceGauge {
   /// As Prometheus has it, without the prefix `marquee_`.

@@ -17,13 +17,10 @@ public struct ServiceTable: Sendable {
   public let definition: String
   /// Whether a deleted row must leave every file at once.
   public let isPersonal: Bool
-  /// Tells by its columns' names whether a stored table has format 1's primary key. Nil if the key has not changed.
-  public let isFormat1: (@Sendable (Set<String>) -> Bool)?
 
   /// - Parameter qualifiedName: as `keyspace.table`.
   public init(
-    _ qualifiedName: String, _ comment: String, _ definition: String, isPersonal: Bool = false,
-    isFormat1: (@Sendable (Set<String>) -> Bool)? = nil
+    _ qualifiedName: String, _ comment: String, _ definition: String, isPersonal: Bool = false
   ) {
     keyspace = String(qualifiedName.prefix { $0 != "." })
     precondition(Self.keyspaces.contains(keyspace), "\(qualifiedName) is in no keyspace of the services")
@@ -31,7 +28,6 @@ public struct ServiceTable: Sendable {
     self.comment = comment
     self.definition = definition
     self.isPersonal = isPersonal
-    self.isFormat1 = isFormat1
   }
 
   public var qualifiedName: String { "\(keyspace).\(name)" }

@@ -61,9 +61,6 @@ public final class Repairs {
 
   // MARK: For operators
 
-  /// Nil.
-  public var refusal: String? { nil }
-
   /// Repairs all ranges of some tables, whether or not this node is their replica.
   /// - Parameter tables: nil: all.
   public func start(tables: [Table]?, isDryRun: Bool) -> RepairJob {

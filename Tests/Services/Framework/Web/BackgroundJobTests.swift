@@ -90,17 +90,4 @@ private final class Lines: LogSink {
   @Test func aBackoffDoublesAndEnds() {
     #expect((1...4).map(Backoff(firstSeconds: 10, maxRetries: 3).seconds) == [10, 20, 40, nil])
   }
-
-  @Test func aMissingTableIsAFailureOnceTheTablesShouldExist() {
-    var arePending = true
-    loop.world.jobs.areTablesPending = { arePending }
-    let job = start(
-      BackgroundJob("sweep", every: .seconds(1)) { _ in throw QueryFailure.invalid("table users does not exist") })
-    pass(seconds: 5)
-    #expect(loop.world.jobs.all.map(\.failures) == [0])
-    arePending = false
-    pass(seconds: 5)
-    #expect(loop.world.jobs.all.map(\.failures) == [5])
-    job.stop()
-  }
 }

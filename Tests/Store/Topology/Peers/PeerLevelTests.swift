@@ -1,4 +1,4 @@
-// Verbs and connections follow the cluster's feature level.
+// Connections follow the cluster's feature level.
 
 import Base
 import TestWorld
@@ -6,16 +6,7 @@ import Testing
 
 @testable import Peers
 
-@Suite struct VerbLevelTests {
-  @Test func aVerbOfALaterLevelIsNotSent() throws {
-    let bed = try PeerBed()
-    bed.a.peers.level = FeatureLevel(1)
-    let answer = bed.ask([1])
-    bed.net.pump()
-    #expect(answer.failure == .failed(FeatureLevel.initial.refusal(of: "write", at: FeatureLevel(1))))
-    #expect(bed.b.asked.isEmpty)
-  }
-
+@Suite struct PeerLevelTests {
   @Test func aConnectionEndsWhenTheLevelPassesItsNode() throws {
     let bed = try PeerBed()
     let answer = bed.ask([1])
