@@ -11,7 +11,9 @@ import shutil
 import socket
 import struct
 import subprocess
+from collections.abc import Callable
 from pathlib import Path
+from typing import NamedTuple
 
 import cluster as harness
 from cluster import Cluster, address, expect, request, wait_until
@@ -20,6 +22,8 @@ BATCH = 16
 KEYS, COLD_KEYS = 1_000, 4_800
 PROFILES, DEPTH, PAGE = 40, 100, 50
 OPERATIONS = 1_600
+# The profiles of this group and the next ones are read just before they are written to.
+FIRST_READ_GROUP = 3
 # Of so many windows the least counts: a compaction, or gossip on a busy machine, falls into some of them.
 WINDOWS = 3
 # Gossip and compaction's samples go by the clock. That is no operation's cost, and callgrind's slowness would magnify
@@ -81,6 +85,16 @@ def bigint(value):
     return struct.pack(">q", value)
 
 
+class Workload(NamedTuple):
+    name: str
+    statement: bytes
+    rows: list
+    # Whether a first pass over the rows warms up. Then each window has all of them, and otherwise a share of its own.
+    is_warmed: bool = False
+    # Is given a window's number before that window, and is not counted.
+    prepare: Callable[[int], None] = lambda window: None
+
+
 class Load:
     """The tables of latte's kv.rn and history.rn in small, and what is done with them."""
 
@@ -107,18 +121,24 @@ class Load:
         self.client.run(self.put, [[bigint(number), b"v" * 100] for number in range(KEYS + COLD_KEYS)])
         self.client.run(self.add, [self.entry(number, -number) for number in range(PROFILES * DEPTH)])
 
+    def read_new_histories(self, window):
+        """A cached answer is dropped at its 65th write, so each window has its own profiles, and writes 40 times to each."""
+        group = FIRST_READ_GROUP + window
+        self.client.run(self.add, [self.entry(number, -1 - number, group) for number in range(PROFILES * PAGE)])
+        self.client.run(self.newest, [self.entry(number, 0, group)[:1] for number in range(PROFILES)])
+
     def workloads(self):
-        """Name, statement, its values, and whether a first pass over them warms up: then each window has all of them, else
-        a share of its own."""
         cached = [[bigint(self.key(number))] for number in range(OPERATIONS)]
         fresh = range(WINDOWS * OPERATIONS)
+        after_read = [self.entry(number, number, FIRST_READ_GROUP + number // OPERATIONS) for number in fresh]
         return [
-            ("kv read, cached", self.get, cached, True),
-            ("kv read, from tables", self.get, [[bigint(KEYS + number)] for number in fresh], False),
-            ("newest 50 rows", self.newest, [self.entry(number, 0)[:1] for number in range(OPERATIONS)], True),
-            ("kv write", self.put, [[bigint(self.key(number)), b"w" * 100] for number in fresh], False),
-            # Other profiles than were read: a cached answer is updated by its first writes only, so windows would differ.
-            ("history write", self.add, [self.entry(number, number, group=2) for number in fresh], False),
+            Workload("kv read, cached", self.get, cached, is_warmed=True),
+            Workload("kv read, from tables", self.get, [[bigint(KEYS + number)] for number in fresh]),
+            Workload("newest 50 rows", self.newest, [self.entry(number, 0)[:1] for number in range(OPERATIONS)], is_warmed=True),
+            Workload("kv write", self.put, [[bigint(self.key(number)), b"w" * 100] for number in fresh]),
+            # These profiles are never read, so they have no cached answer to update.
+            Workload("history write", self.add, [self.entry(number, number, group=2) for number in fresh]),
+            Workload("history write, cached", self.add, after_read, prepare=self.read_new_histories),
         ]
 
 
@@ -162,15 +182,16 @@ def counted(directory, cluster, nodes, consistency, left_out):
             cluster.wait_for_views(range(1, nodes + 1), up=range(1, nodes + 1), seconds=60)
         load = Load(Client(address(1), consistency), nodes)
         # What the start leaves to be done, such as compacting what was in the log, is done meanwhile.
-        for _, statement, rows, is_warmed in load.workloads():
+        for _, statement, rows, is_warmed, _ in load.workloads():
             if is_warmed:
                 load.client.run(statement, rows)
         dumps = 0
-        for name, statement, rows, is_warmed in load.workloads():
+        for name, statement, rows, is_warmed, prepare in load.workloads():
             load.client.run(statement, rows if is_warmed else rows[:BATCH])
             windows = []
             while len(windows) < WINDOWS:
                 share = rows if is_warmed else rows[len(windows) * OPERATIONS:(len(windows) + 1) * OPERATIONS]
+                prepare(len(windows))
                 control(node.pid, "-i", "on")
                 load.client.run(statement, share)
                 control(node.pid, "-i", "off")
