@@ -16,11 +16,10 @@ public struct AccountReadAhead {
 /// Loop-bound.
 public final class AccountStore {
   private static let maxLateNoticeTries = 5
-  /// Each one that fails is another's success.
   private static let maxTries = 24
+  private static let crowded = QueryFailure.request(.overloaded("too many concurrent changes to one account"))
   private static let table = "marquee_strong.accounts"
   static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
-  /// Names its columns, so that a table of an older release is told from a fault.
   private static let selectAccount =
     "SELECT version, password, is_confirmed, leaving, kind, id, session_id, device, esn, turn, created_at, used_at,"
     + " lock_id, video_id, profile_id, held_until, plan FROM \(table) WHERE user_id = ?"
@@ -135,11 +134,11 @@ public final class AccountStore {
     await turns.wait(for: userID)
     defer { turns.end(userID) }
     var readAhead = readAhead
-    for _ in 0..<Self.maxTries {
+    return try await retryingConflicts(maxTries: Self.maxTries, orThrow: Self.crowded) {
       let early = readAhead.take()
       let record = if let early { try await early.record.result().get() } else { try await read(userID) }
       let (answer, statements) = try await decide(record)
-      guard !statements.isEmpty else { return answer }
+      guard !statements.isEmpty else { return .done(answer) }
       // Here, so that no way of ending a session can forget it.
       let ended = record.signIns.map(\.id).filter { statements.contains(Self.remove("session", $0, of: userID)) }
       if announcesSignOuts { try await signOuts.announce(ended) }
@@ -151,10 +150,10 @@ public final class AccountStore {
         endsStream
         ? try await commit(notifying: [fence] + statements, of: userID, early)
         : try await session.change([fence] + statements)
-      if case .applied = outcome { return answer }
+      if case .applied = outcome { return .done(answer) }
       sometimes("an account's change made again")
+      return .conflict
     }
-    throw QueryFailure.request(.overloaded("too many concurrent changes to one account"))
   }
 
   /// Watchers hear of it before, in case this node dies, and after, in case one has registered meanwhile.

@@ -65,11 +65,12 @@ public final class SettingsDocument<Value: APIObject> {
   @discardableResult
   public func update(_ change: (inout Value) throws -> Void) async throws -> Value {
     try await read()
-    for _ in 0..<SettingsTable.maxTries {
+    let busy = Problem.busy("Others are changing these settings. Try again.")
+    return try await retryingConflicts(maxTries: SettingsTable.maxTries, orThrow: busy) {
       var changed = value
       try change(&changed)
       let body = changed.json.text
-      if body == value.json.text { return changed }
+      if body == value.json.text { return .done(changed) }
       guard body.utf8.count <= SettingsTable.maxBytes else {
         throw Problem(
           413, "quota", "The settings are too large",
@@ -78,9 +79,8 @@ public final class SettingsDocument<Value: APIObject> {
       let isApplied = try await session.strong.settle(SettingsTable.write(body, to: name, after: version))
       // This also completes the commit, so that other nodes' plain reads see it.
       try await read()
-      if isApplied || body == value.json.text { return changed }
+      return isApplied || body == value.json.text ? .done(changed) : .conflict
     }
-    throw Problem.busy("Others are changing these settings. Try again.")
   }
 
   private func take(_ rows: Rows, mayBeOlder: Bool) throws {

@@ -41,16 +41,16 @@ final class RegistryCopy {
   func change(_ name: String, decide: (KnownEdges) throws -> RegisteredEdge?) async throws {
     try await inTurn {
       var attempted: RegisteredEdge??
-      for _ in 0..<Self.maxTries {
+      let busy = Problem.busy("Too many changes to edges were made at once.")
+      return try await retryingConflicts(maxTries: Self.maxTries, orThrow: busy) {
         try await catchUp(isStrict: true)
         // A write with an unknown outcome may have been applied.
-        if let attempted, attempted == edges[name] { return }
+        if let attempted, attempted == edges[name] { return .done(()) }
         let wanted = try decide(edges)
-        guard wanted != edges[name] else { return }
+        guard wanted != edges[name] else { return .done(()) }
         attempted = .some(wanted)
-        if try await write(wanted, named: name) { return }
+        return try await write(wanted, named: name) ? .done(()) : .conflict
       }
-      throw Problem.busy("Too many changes to edges were made at once.")
     }
   }
 

@@ -27,7 +27,6 @@ public enum LeaseAnswer: Equatable, Sendable {
 
 /// The leases of one table. Loop-bound.
 public struct Leases {
-  /// Each one that fails is another's success.
   private static let maxTries = 16
 
   private let session: StrongSession
@@ -50,17 +49,18 @@ public struct Leases {
   public func acquire(
     _ partition: CQLValue, for holder: String, _ duration: Duration
   ) async throws(QueryFailure) -> LeaseAnswer {
-    for _ in 0..<Self.maxTries {
+    let failure = QueryFailure.request(.overloaded("too much contention for the lease on a partition of \(table)"))
+    return try await retryingConflicts(maxTries: Self.maxTries, orThrow: failure) { () throws(QueryFailure) in
       let last = try await find(partition)
-      if let last, last.holder != holder, last.untilMilliseconds > nowMilliseconds { return .held(last) }
+      if let last, last.holder != holder, last.untilMilliseconds > nowMilliseconds { return .done(.held(last)) }
       let lease = Lease(holder: holder, fence: (last?.fence ?? 0) + 1, untilMilliseconds: end(duration))
       let outcome = try await session.change(
         "UPDATE \(table) SET fence = ?, holder = ?, held_until = ? WHERE \(key) = ? IF fence = ?",
         [.int(lease.fence), .text(holder), .timestamp(lease.untilMilliseconds), partition, .int(last?.fence)])
       // Where nobody knows whether it is this holder's, it is asked for with another fence.
-      if case .applied = outcome { return .granted(lease) }
+      if case .applied = outcome { return .done(.granted(lease)) }
+      return .conflict
     }
-    throw .request(.overloaded("too much contention for the lease on a partition of \(table)"))
   }
 
   /// Keeps a lease for longer.

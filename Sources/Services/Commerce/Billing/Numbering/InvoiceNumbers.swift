@@ -30,6 +30,7 @@ final class InvoiceNumbers {
   static let maxBatch = 200
   private static let table = "marquee_strong.invoice_numbers"
   private static let maxTries = 32
+  private static let crowded = QueryFailure.request(.overloaded("too many concurrent requests for an invoice number"))
 
   let seriesGuard: SeriesGuard
   private let session: StrongSession
@@ -101,27 +102,26 @@ final class InvoiceNumbers {
     guard try await seriesGuard.mayContinue(series) else { return [:] }
     var serials: [DocumentKey: Int64] = [:]
     var unnumbered = Set(documents).sorted()
-    for _ in 0..<Self.maxTries {
+    return try await retryingConflicts(maxTries: Self.maxTries, orThrow: Self.crowded) {
       let before = last[series]
       switch try await session.change(Self.batch(numbering: unnumbered, in: series, after: before)) {
       case .applied:
         let first = (before ?? 0) + 1
         for (document, serial) in zip(unnumbered, first...) { serials[document] = serial }
         last[series] = first + Int64(unnumbered.count) - 1
-        return serials
+        return .done(serials)
       case .refused(let row):
         let current: Int64? = try? row.optional("last")
         let taken: Int64? = try? row.optional("serial")
         last[series] = current
-        guard taken != nil || current == before else { continue }
+        guard taken != nil || current == before else { return .conflict }
         sometimes("invoice submitted for a number twice")
         serials.merge(try await find(unnumbered, in: series)) { $1 }
         unnumbered.removeAll { serials[$0] != nil }
-        if unnumbered.isEmpty { return serials }
-      case .unknown: continue
+        return unnumbered.isEmpty ? .done(serials) : .conflict
+      case .unknown: return .conflict
       }
     }
-    throw QueryFailure.request(.overloaded("too many concurrent requests for an invoice number"))
   }
 
   private static func batch(numbering documents: [DocumentKey], in series: String, after last: Int64?)

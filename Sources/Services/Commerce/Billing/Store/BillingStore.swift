@@ -69,7 +69,6 @@ struct BillingRecord {
 /// Loop-bound.
 final class BillingStore {
   private static let table = "marquee_strong.billing"
-  /// Each one that fails is another's success.
   private static let maxTries = 24
   private static let crowded = QueryFailure.request(.overloaded("too many concurrent billing changes to one account"))
   /// What a request leaves undone is taken up after so long; twice as long each time, up to 43 minutes.
@@ -110,12 +109,13 @@ final class BillingStore {
 
   /// All but its entries and events.
   func read(_ id: UUID) async throws -> BillingRecord {
-    for _ in 0..<Self.maxTries {
+    try await retryingConflicts(maxTries: Self.maxTries, orThrow: Self.crowded) {
       // A long partition comes in portions: they are of one version if the first and the last are.
-      if case let record = try await readPortions(id), record.version == record.tasks.version { return record }
+      let record = try await readPortions(id)
+      if record.version == record.tasks.version { return .done(record) }
       sometimes("billing read amid a change")
+      return .conflict
     }
-    throw Self.crowded
   }
 
   private func readPortions(_ id: UUID) async throws -> BillingRecord {
@@ -199,12 +199,12 @@ final class BillingStore {
   /// - Returns: whether it has changed anything.
   @discardableResult
   func change(_ record: inout BillingRecord, _ decide: (inout BillingRecord) throws -> Void) async throws -> Bool {
-    for _ in 0..<Self.maxTries {
+    try await retryingConflicts(maxTries: Self.maxTries, orThrow: Self.crowded) {
       record.books.nowMilliseconds = clock.wallMilliseconds
       var next = record
       try decide(&next)
       var rows = Self.rows(of: next, since: record)
-      guard !rows.isEmpty || next.tasks != record.tasks || next.isLookedAt else { return false }
+      guard !rows.isEmpty || next.tasks != record.tasks || next.isLookedAt else { return .done(false) }
       next.version += 1
       next.tasks.version = next.version
       if next.books.standing.terms != record.books.standing.terms {
@@ -218,12 +218,12 @@ final class BillingStore {
       if case .applied = try await strong.change([fence] + rows) {
         (next.books.newEntries, next.books.newEvents, next.isLookedAt) = ([], [], false)
         record = next
-        return true
+        return .done(true)
       }
       sometimes("a billing change made again")
       record = try await read(record.id)
+      return .conflict
     }
-    throw Self.crowded
   }
 
   private static func rows(of next: BillingRecord, since record: BillingRecord) -> [SimpleStatement] {

@@ -44,19 +44,20 @@ struct Quotas {
   private func take(_ text: String, limit: Int64, for account: UUID) async throws -> Bool {
     let subject = Self.hash(text)
     let key = [subject, Self.hash("\(text) \(account)")]
-    for _ in 0..<Self.maxTries {
+    let busy = Problem.busy("Too many customers are using this offer at once. Try again.")
+    return try await retryingConflicts(maxTries: Self.maxTries, orThrow: busy) {
       let used = try await uses(subject)
       let own = try await session.read("SELECT number FROM \(Self.name) WHERE subject = ? AND holder = ?", key)
-      if own.first != nil { return true }
+      if own.first != nil { return .done(true) }
       let number = (used ?? 0) + 1
-      guard number <= limit else { return false }
+      guard number <= limit else { return .done(false) }
       let outcome = try await session.change([
         SimpleStatement(
           "UPDATE \(Self.name) SET uses = ? WHERE subject = ? IF uses = ?", [.int(number), subject, .int(used)]),
         SimpleStatement("INSERT INTO \(Self.name) (subject, holder, number) VALUES (?, ?, ?)", key + [.int(number)]),
       ])
-      if case .applied = outcome { return true }
+      if case .applied = outcome { return .done(true) }
+      return .conflict
     }
-    throw Problem.busy("Too many customers are using this offer at once. Try again.")
   }
 }

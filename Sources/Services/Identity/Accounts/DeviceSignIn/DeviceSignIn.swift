@@ -3,6 +3,7 @@
 
 import AccountRecords
 import Base
+import Sessions
 import Web
 import World
 
@@ -39,14 +40,14 @@ struct DeviceSignIn {
     guard sessions.tokens != nil else { throw AccountFailure.noSecret }
     try newCodes.charge(place)
     let expiry = clock.wallMilliseconds + Self.lifetimeSeconds * 1000
-    for _ in 0..<Self.maxCollisions {
+    let busy = Problem.busy("No free code was found. Retry shortly.")
+    return try await retryingConflicts(maxTries: Self.maxCollisions, orThrow: busy) {
       let code = DeviceCode(expiresMilliseconds: expiry, entropy: table.entropy)
       let request = DeviceRequest(
         userCode: code.userCode, digest: code.digest, expiresMilliseconds: expiry, device: device,
         network: .of(place, entropy: table.entropy))
-      if try await table.save(request) { return code }
+      return try await table.save(request) ? .done(code) : .conflict
     }
-    throw Problem.busy("No free code was found. Retry shortly.")
   }
 
   func poll(_ deviceCode: String, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
