@@ -81,12 +81,8 @@ final class Quality {
       }
       return sums
     }
-    var options = SessionOptions(consistency: consistency, pageSize: Self.pageRows)
-    repeat {
-      let rows = try await strictSession.execute(text, key, options: options)
-      try add(rows)
-      options.pagingState = rows.pagingState
-    } while options.pagingState != nil
+    let options = SessionOptions(consistency: consistency)
+    try await strictSession.scan(text, key, options: options, pageRows: Self.pageRows, take: add)
     return sums
   }
 

@@ -47,13 +47,6 @@ public struct MigrationContext {
 
   /// Reads all that a statement finds, page by page.
   public func scan(_ text: String, _ values: [CQLValue] = [], take: (Rows) async throws -> Void) async throws {
-    var options = options
-    options.pageSize = 500
-    repeat {
-      try Task.checkCancellation()
-      let rows = try await session.execute(text, values, options: options)
-      try await take(rows)
-      options.pagingState = rows.pagingState
-    } while options.pagingState != nil
+    try await session.scan(text, values, options: options, pageRows: 500, take: take)
   }
 }

@@ -142,4 +142,18 @@ public final class Session {
     if case .failure(let failure) = result { options.context?.storeFailure = failure }
     return try result.get()
   }
+
+  /// Reads all that a statement finds, page by page and without a pause.
+  public func scan(
+    _ cql: String, _ values: [CQLValue], options: SessionOptions, pageRows: Int, take: (Rows) async throws -> Void
+  ) async throws {
+    var options = options
+    options.pageSize = pageRows
+    repeat {
+      try Task.checkCancellation()
+      let rows = try await execute(cql, values, options: options)
+      try await take(rows)
+      options.pagingState = rows.pagingState
+    } while options.pagingState != nil
+  }
 }

@@ -21,12 +21,9 @@ public struct QuorumSession {
   }
 
   func scan<Page>(_ read: TableRead<Page>, pageRows: Int, take: (Page) async throws -> Void) async throws {
-    var options = SessionOptions(pageSize: pageRows)
-    repeat {
-      try Task.checkCancellation()
-      let rows = try await execute(read.statement.text, read.statement.values, options: options)
-      try await take(read.decode(rows))
-      options.pagingState = rows.pagingState
-    } while options.pagingState != nil
+    let options = SessionOptions(consistency: .quorum)
+    try await session.scan(read.statement.text, read.statement.values, options: options, pageRows: pageRows) {
+      try await take(read.decode($0))
+    }
   }
 }
