@@ -24,11 +24,11 @@ final class ErasureOutbox {
   /// Only some nodes may see a folder. The others report it once it has waited for so long.
   private static let overdueSeconds: Int64 = 600
   private static let pageRows = 500
-  private static let selectWaiting = "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ?"
 
   /// When the erasures that a restore is repeating began, by ID. They keep that time.
   var repeatedSeconds: [UUID: Int64] = [:]
   private let session: AvailableSession
+  private let queue: DurableQueue
   private let clock: any Clock
   /// It gets the log before it is registered.
   private let continuousTarget: String?
@@ -45,6 +45,8 @@ final class ErasureOutbox {
     self.runsServices = runsServices
     self.continuousTarget = continuousTarget?.description
     self.session = session
+    queue = DurableQueue(
+      table: "marquee.backup_erasures", key: ["target", "id"], selecting: "id, kind, erased_at", session: session)
     self.clock = clock
     nextPoll = clock.now + Self.pollInterval
   }
@@ -74,7 +76,7 @@ final class ErasureOutbox {
       let others = known.isEmpty ? "" : ". These are: \(known.joined(separator: ", "))"
       throw BackupFailure("\(target) is not registered\(others)")
     }
-    _ = try await session.execute("DELETE FROM marquee.backup_erasures WHERE target = ?", [.text("\(target)")])
+    try await queue.removeAll(in: .text("\(target)"))
     let delete = "DELETE FROM marquee.backup_targets WHERE scope = 'all' AND target = ? IF EXISTS"
     _ = try await session.strong.settle(delete, [.text("\(target)")])
     hasOwnWork = true
@@ -83,9 +85,8 @@ final class ErasureOutbox {
   func add(_ kind: Erasure.Kind, _ id: UUID) async throws(QueryFailure) {
     let milliseconds = repeatedSeconds[id].map { $0 * 1000 } ?? clock.wallMilliseconds
     for target in try await recipients() {
-      _ = try await session.execute(
-        "INSERT INTO marquee.backup_erasures (target, id, kind, erased_at) VALUES (?, ?, ?, ?)",
-        [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(milliseconds)])
+      try await queue.add(
+        [.text(target), .uuid(id)], ["kind": .text(kind.rawValue), "erased_at": .timestamp(milliseconds)])
       hasOwnWork = true
     }
   }
@@ -108,9 +109,8 @@ final class ErasureOutbox {
   /// All that still wait for a target.
   func waiting(for target: String, spawner: Spawner) async throws -> [Erasure] {
     var erasures: [Erasure] = []
-    try await session.scan(Self.selectWaiting, [.text(target)], pageRows: Self.pageRows, spawner: spawner) {
+    try await queue.scan(.text(target), pageRows: Self.pageRows, spawner: spawner) {
       erasures += try $0.map(Self.erasure)
-      return true
     }
     return erasures
   }
@@ -125,16 +125,14 @@ final class ErasureOutbox {
   private func deliver(to name: String, maxAge: Duration, open: (TargetAddress) async throws -> BackupTarget?)
     async throws
   {
-    let erasures = try await session.sharing(maxAge: maxAge).execute(
-      "\(Self.selectWaiting) LIMIT ?", [.text(name), .int(Self.pageRows)]
-    ).map(Self.erasure)
+    let shared = queue.through(session.sharing(maxAge: maxAge))
+    let erasures = try await shared.first(Self.pageRows, in: .text(name)).map(Self.erasure)
     guard let oldest = erasures.map(\.seconds).min() else { return }
     do {
       guard let target = try await open(try TargetAddress(name)) else { return }
       for erasure in erasures {
         try await target.append(erasure)
-        _ = try await session.execute(
-          "DELETE FROM marquee.backup_erasures WHERE target = ? AND id = ?", [.text(name), .uuid(erasure.id)])
+        try await queue.finish([.text(name), .uuid(erasure.id)])
       }
       if erasures.count == Self.pageRows { hasOwnWork = true }
     } catch {

@@ -18,12 +18,13 @@ struct TrackChange {
   let queuedAt: Int64
   /// Why it has not been published yet.
   let problem: String?
+
+  fileprivate var key: [CQLValue] { track.queueKey(in: videoID) }
 }
 
 /// Loop-bound.
 final class TrackChanges {
   static let maxDubs = 32
-  private static let row = "queue = 0 AND video_id = ? AND type = ? AND track = ?"
   private static let insertDub = "INSERT INTO marquee.dubs (video_id, track, dub) VALUES (?, ?, ?)"
   /// Longer than an encode may be held.
   private static let removalSeconds = 45 * 86_400
@@ -31,13 +32,15 @@ final class TrackChanges {
   var removals: TrackRemovals { TrackRemovals(session: session) }
   private let session: AvailableSession
   private let exactSession: Session
-  private let trimmer: QueueTrimmer
+  private let changes: DurableQueue
 
   init(session: Session, clock: any Clock) {
     self.session = AvailableSession(session: session, clock: clock)
     exactSession = session
-    trimmer = QueueTrimmer(
-      table: "marquee.track_changes", partition: "queue = 0", order: .text("video_id"), session: self.session)
+    changes = DurableQueue(
+      table: "marquee.track_changes", key: ["queue", "video_id", "type", "track"],
+      selecting: "video_id, type, track, content_at, problem, WRITETIME(content_at) AS queued_at",
+      trimmedBy: .text("video_id"), session: self.session)
   }
 
   // MARK: The queue
@@ -52,9 +55,7 @@ final class TrackChanges {
   }
 
   func queue(_ track: TitleTrack, of videoID: String, contentAt: Int64?) async throws(QueryFailure) {
-    _ = try await session.execute(
-      "UPDATE marquee.track_changes SET content_at = ? WHERE \(Self.row)",
-      [.bigint(contentAt ?? 0), .text(videoID), .text(track.type), .text(track.name)])
+    try await changes.add(track.queueKey(in: videoID), ["content_at": .bigint(contentAt ?? 0)])
   }
 
   /// Queues the dubs for an encode that was just published, and the removals since its job began.
@@ -81,46 +82,34 @@ final class TrackChanges {
 
   /// The first title after this one that has changes.
   func title(after last: String) async throws(QueryFailure) -> String? {
-    try await session.execute(
-      "SELECT video_id FROM marquee.track_changes WHERE queue = 0 AND video_id > ? LIMIT 1", [.text(last)]
-    ).first?.required("video_id")
+    try await changes.first(1, in: 0, where: "video_id > ?", [.text(last)]).first?.required("video_id")
   }
 
   func pending(of videoID: String) async throws(QueryFailure) -> [TrackChange] {
-    let rows = try await session.execute(
-      "SELECT type, track, content_at, problem, WRITETIME(content_at) AS queued_at FROM marquee.track_changes"
-        + " WHERE queue = 0 AND video_id = ? LIMIT 500", [.text(videoID)])
-    var changes: [TrackChange] = []
-    for row in rows {
+    var pending: [TrackChange] = []
+    for row in try await changes.first(500, in: 0, where: "video_id = ?", [.text(videoID)]) {
       guard let track = TitleTrack(type: try row.required("type"), name: try row.required("track")),
         let contentAt: Int64 = try row.optional("content_at")
       else { continue }
-      changes.append(
+      pending.append(
         TrackChange(
           videoID: videoID, track: track, contentAt: contentAt > 0 ? contentAt : nil,
           queuedAt: try row.required("queued_at"), problem: try row.optional("problem")))
     }
-    return changes
+    return pending
   }
 
   /// A change of the same track that was queued meanwhile stays.
   func finish(_ change: TrackChange) async throws(QueryFailure) {
-    try await write("DELETE FROM marquee.track_changes", [], to: change)
-    await trimmer.noteRemovals(from: [])
+    try await changes.finish(change.key, queuedAt: change.queuedAt)
   }
 
   func note(_ problem: String, of change: TrackChange) async throws(QueryFailure) {
-    try await write("UPDATE marquee.track_changes SET problem = ?", [.text(problem)], to: change)
+    try await changes.set("problem", to: .text(problem), of: change.key, queuedAt: change.queuedAt)
   }
 
   static func deleteDubs(of videoID: String) -> SimpleStatement {
     SimpleStatement("DELETE FROM marquee.dubs WHERE video_id = ?", [.text(videoID)])
-  }
-
-  private func write(_ text: String, _ values: [CQLValue], to change: TrackChange) async throws(QueryFailure) {
-    let key: [CQLValue] = [.text(change.videoID), .text(change.track.type), .text(change.track.name)]
-    _ = try await session.execute(
-      SimpleStatement("\(text) WHERE \(Self.row)", values + key), timestampMicroseconds: change.queuedAt)
   }
 
   // MARK: Removals
@@ -225,6 +214,10 @@ final class TrackChanges {
       """),
     TrackRemovals.table,
   ]
+}
+
+extension TitleTrack {
+  fileprivate func queueKey(in videoID: String) -> [CQLValue] { [0, .text(videoID), .text(type), .text(name)] }
 }
 
 extension UUID {

@@ -34,12 +34,14 @@ struct EmailQueue {
 
   let available: AvailableSession
   let world: World
-  private let trimmer: QueueTrimmer
+  private let queue: DurableQueue
 
   init(available: AvailableSession, world: World) {
     self.available = available
     self.world = world
-    trimmer = QueueTrimmer(table: "marquee.letters", partition: "hour = ?", order: .timeUUID("id"), session: available)
+    queue = DurableQueue(
+      table: Self.table.qualifiedName, key: ["hour", "id"], selecting: "id, user_id, kind, tries",
+      trimmedBy: .timeUUID("id"), session: available)
   }
 
   /// By priority.
@@ -59,24 +61,18 @@ struct EmailQueue {
   @discardableResult
   func add(_ kind: EmailKind, for userID: UUID, id: UUID, tries: Int64) async throws -> QueuedEmail {
     let partition = Self.partition(kind.priority, shard: Int64(userID.low % UInt64(Self.shards)))
-    _ = try await available.acceptingOneReplica.execute(
-      "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
-      [.int(partition), .uuid(id), .uuid(userID), .text(kind.rawValue), .int(tries)])
+    try await queue.through(available.acceptingOneReplica).add(
+      [.int(partition), .uuid(id)], ["user_id": .uuid(userID), "kind": .text(kind.rawValue), "tries": .int(tries)])
     return QueuedEmail(partition: partition, id: id, userID: userID, kind: kind, tries: tries)
   }
 
-  func remove(_ email: QueuedEmail) async throws {
-    _ = try await available.execute(
-      "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(email.partition), .uuid(email.id)])
-    await trimmer.noteRemovals(from: [.int(email.partition)])
-  }
+  func remove(_ email: QueuedEmail) async throws { try await queue.finish([.int(email.partition), .uuid(email.id)]) }
 
   /// The oldest emails that are due.
   func due(in partition: Int64, after cursor: UUID?, limit: Int) async throws -> [QueuedEmail] {
     let start = cursor ?? TimeUUIDs.first(atMilliseconds: 0)
-    let rows = try await available.execute(
-      "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id > ? AND id <= maxTimeuuid(?) LIMIT ?",
-      [.int(partition), .uuid(start), .timestamp(world.clock.wallMilliseconds), .int(limit)])
+    let range: [CQLValue] = [.uuid(start), .timestamp(world.clock.wallMilliseconds)]
+    let rows = try await queue.first(limit, in: .int(partition), where: "id > ? AND id <= maxTimeuuid(?)", range)
     return try rows.compactMap { row in
       guard let kind = EmailKind(rawValue: try row.optional("kind") ?? "") else { return nil }
       return QueuedEmail(
@@ -100,16 +96,12 @@ struct EmailQueue {
   func removeAll() async throws -> Int {
     var count = 0
     for partition in try await storedPartitions() {
-      let key = [CQLValue.int(partition)]
-      try await available.scan(
-        "SELECT user_id, kind FROM marquee.letters WHERE hour = ?", key, pageRows: 100, spawner: world.spawner
-      ) { rows in
+      try await queue.scan(.int(partition), pageRows: 100, spawner: world.spawner) { rows in
         let invitations = try rows.filter { try $0.optional("kind") == EmailKind.invitation.rawValue }
         _ = try await available.execute(invitations.map { AccountDetails.forgetInvitation(try $0.required("user_id")) })
         count += rows.count
-        return true
       }
-      _ = try await available.execute("DELETE FROM marquee.letters WHERE hour = ?", key)
+      try await queue.removeAll(in: .int(partition))
     }
     return count
   }

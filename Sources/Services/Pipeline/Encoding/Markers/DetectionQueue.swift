@@ -16,27 +16,24 @@ final class DetectionQueue {
   static let pageSize = 200
 
   private let session: AvailableSession
-  private let trimmer: QueueTrimmer
+  private let queue: DurableQueue
 
   init(session: AvailableSession) {
     self.session = session
-    trimmer = QueueTrimmer(
-      table: "marquee.marker_queue", partition: "queue = 0", order: .text("video_id"), session: session,
-      trimsOwnStore: true)
+    queue = DurableQueue(
+      table: Self.table.qualifiedName, key: ["queue", "video_id"], selecting: "video_id, queued_at",
+      trimmedBy: .text("video_id"), trimsOwnStore: true, session: session)
   }
 
   func add(_ videoID: String) async throws(QueryFailure) {
     let now = session.nextTimestamp()
-    let insert = SimpleStatement(
-      "INSERT INTO marquee.marker_queue (queue, video_id, queued_at) VALUES (0, ?, ?)", [.text(videoID), .bigint(now)])
-    _ = try await session.execute(insert, timestampMicroseconds: now)
+    try await queue.add([0, .text(videoID)], ["queued_at": .bigint(now)], queuedAt: now)
   }
 
   /// All workers ask, so they share the read.
   func page(after last: String) async throws -> [Entry] {
-    let rows = try await session.sharing(maxAge: .seconds(1)).execute(
-      "SELECT video_id, queued_at FROM marquee.marker_queue WHERE queue = 0 AND video_id > ? LIMIT \(Self.pageSize)",
-      [.text(last)])
+    let shared = queue.through(session.sharing(maxAge: .seconds(1)))
+    let rows = try await shared.first(Self.pageSize, in: 0, where: "video_id > ?", [.text(last)])
     return try rows.map { Entry(videoID: try $0.required("video_id"), queuedAt: try $0.required("queued_at")) }
   }
 
@@ -48,10 +45,7 @@ final class DetectionQueue {
 
   /// The video stays if it was queued again meanwhile.
   func finish(_ entry: Entry) async throws {
-    let delete = SimpleStatement(
-      "DELETE FROM marquee.marker_queue WHERE queue = 0 AND video_id = ?", [.text(entry.videoID)])
-    _ = try await session.execute(delete, timestampMicroseconds: entry.queuedAt)
-    await trimmer.noteRemovals(from: [])
+    try await queue.finish([0, .text(entry.videoID)], queuedAt: entry.queuedAt)
   }
 
   static let table = ServiceTable(
