@@ -52,7 +52,7 @@ public final class BillingService: Service {
       [Subscriber.customer($0, links: links, bounces: bounces, restores: restores, world: world)]
     }
     let subscribers = (systems ?? []) + (customer ?? [])
-    let shards = ScheduleShards(session: strong, hostID: options.hostID, members: options.members)
+    let shards = ScheduleShards(session: strong, clock: clock, hostID: options.hostID, members: options.members)
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices),
       restores: restores, shards: shards, clock: clock, subscribers: subscribers.map(\.name), policy: { options.policy }

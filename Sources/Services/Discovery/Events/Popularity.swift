@@ -10,14 +10,20 @@ import World
 
 /// Loop-bound.
 final class Popularity {
+  /// Each by region.
+  private struct StoredCharts {
+    var decayed: [String: DecayedPlays] = [:]
+    var versions: [String: Int64] = [:]
+    var accounts: [String: ChartAccounts] = [:]
+  }
+
   private static let chartHours: Int64 = 7 * 24
   private static let insertPlay = "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES (?, ?, ?, ?)"
 
   var sampleSize = PlaySample.usualSize
   /// By region, and `Chart.world`.
-  private(set) var decayed: [String: DecayedPlays] = [:]
-  private var versions: [String: Int64] = [:]
-  private var accounts: [String: ChartAccounts] = [:]
+  var decayed: [String: DecayedPlays] { follower.last?.decayed ?? [:] }
+  private let follower: TableFollower<StoredCharts>
   /// Plays above these are in no sample, and not written.
   private var thresholds: [PlayPartition: Int64] = [:]
   private let relay: PlayRelay
@@ -33,6 +39,7 @@ final class Popularity {
     self.secrets = secrets
     self.world = world
     relay = PlayRelay(plan: plan, session: session, world: world)
+    follower = TableFollower(clock: world.clock)
     samples = OpenSamples(clock: world.clock)
   }
 
@@ -187,35 +194,40 @@ final class Popularity {
   // MARK: Every node
 
   /// Brings the charts that have changed to the shelf.
-  func follow() async throws {
-    let session = session.sharing(maxAge: .seconds(1))
+  func follow() async throws { try await follower.refresh(sharedAge: .seconds(1), readChanged) }
+
+  private func readChanged(sharedAge: Duration) async throws -> StoredCharts {
+    let session = session.sharing(maxAge: sharedAge)
     let listed = try await session.execute("SELECT * FROM marquee.chart_versions WHERE scope = 'all'")
     thresholds = thresholds.filter { $0.key.hour >= now - 1 }
-    var (regions, newest): ([String: DecayedPlays], [String: Int64]) = ([:], [:])
-    var watchers: [String: ChartAccounts] = [:]
+    let known = follower.last ?? StoredCharts()
+    var next = StoredCharts()
     for row in listed {
       let region: String = try row.required("region")
       let part = PlayPartition(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), region: region)
       thresholds[part] = min(thresholds[part] ?? .max, try row.optional("threshold") ?? .max)
-      (regions[region], newest[region]) = (decayed[region], versions[region])
-      watchers[region] = accounts[region]
-      guard try row.optional("version") ?? .min > versions[region] ?? .min,
+      next.decayed[region] = known.decayed[region]
+      next.versions[region] = known.versions[region]
+      next.accounts[region] = known.accounts[region]
+      guard try row.optional("version") ?? .min > known.versions[region] ?? .min,
         let chart = try await session.execute("SELECT * FROM marquee.charts WHERE region = ?", [.text(region)]).first
       else { continue }
       let stored = try await ChartAccounts.read(of: region, session)
-      regions[region] = try DecayedPlays(chart)
-      watchers[region] = stored
+      next.decayed[region] = try DecayedPlays(chart)
+      next.accounts[region] = stored
       // If either is behind, both are read again.
-      newest[region] = min(try chart.optional("version") ?? .min, stored.version)
+      next.versions[region] = min(try chart.optional("version") ?? .min, stored.version)
     }
-    guard newest != versions || decayed.values.contains(where: { $0.hour < now }) else { return }
-    let (all, charts) = try await world.workers.run { [regions, watchers, now] in
-      let all = Self.withWorld(regions, at: now)
-      return (all, Self.charts(of: all, watchedBy: watchers))
+    guard next.versions != known.versions || known.decayed.values.contains(where: { $0.hour < now }) else {
+      return known
     }
-    (decayed, versions) = (all, newest)
-    accounts = watchers
+    let (all, charts) = try await world.workers.run { [next, now] in
+      let all = Self.withWorld(next.decayed, at: now)
+      return (all, Self.charts(of: all, watchedBy: next.accounts))
+    }
+    next.decayed = all
     if shelf.charts != charts { shelf.charts = charts }
+    return next
   }
 
   private static func charts(of plays: [String: DecayedPlays], watchedBy accounts: [String: ChartAccounts])

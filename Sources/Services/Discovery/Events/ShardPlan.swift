@@ -31,9 +31,11 @@ final class ShardPlan {
   private static let maxAge = Duration.seconds(3600)
 
   /// The smallest first.
-  private(set) var sizes: [Size] = []
+  var sizes: [Size] { follower.last ?? [] }
   private lazy var nodes = cluster.nodes()
-  private var lastRead: (nodes: Int, at: Instant)?
+  /// How many nodes there were at the last read, if that had a quorum.
+  private var nodesAtRead: Int?
+  private let follower: TableFollower<[Size]>
   private let cluster: CountingCluster
   private let session: AvailableSession
   private let clock: any Clock
@@ -42,6 +44,7 @@ final class ShardPlan {
     self.cluster = cluster
     self.session = session
     self.clock = clock
+    follower = TableFollower(maxAge: Self.maxAge, clock: clock) { Int64($0.count) }
   }
 
   var hasSeveralDatacenters: Bool { nodes.contains { $0 != nodes.first } }
@@ -61,19 +64,19 @@ final class ShardPlan {
 
   func update(in round: JobRound) async throws {
     nodes = cluster.nodes()
-    if let lastRead, !isTooSmall, lastRead.nodes == nodes.count, clock.now - lastRead.at < Self.maxAge { return }
+    if follower.current != nil, !isTooSmall, nodesAtRead == nodes.count { return }
     // One replica's list serves until a quorum's can be read.
-    guard try await OutagePolicy.acceptingOneReplica(read).hadQuorum else { return }
-    lastRead = (nodes.count, clock.now)
-    guard isTooSmall, round.owns("event_shards") else { return }
+    let hadQuorum = try await OutagePolicy.acceptingOneReplica { try await follower.refresh(read) }.hadQuorum
+    nodesAtRead = hadQuorum ? nodes.count : nil
+    guard hadQuorum, isTooSmall, round.owns("event_shards") else { return }
     _ = try await session.execute(
       "INSERT INTO marquee.event_shards (scope, bits, since) VALUES ('all', ?, ?)",
       [.int(neededBits), .int(clock.wallMilliseconds / 60_000 - Self.backdatedMinutes)])
-    try await read()
+    try await follower.refresh(read)
   }
 
-  private func read() async throws {
-    let session = session.sharing(maxAge: .zero)
+  private func read(sharedAge: Duration) async throws -> [Size] {
+    let session = session.sharing(maxAge: sharedAge)
     var found: [Size] = []
     for row in try await session.execute("SELECT bits, since FROM marquee.event_shards WHERE scope = 'all'") {
       let size = try Size(bits: row.required("bits"), since: row.required("since"))
@@ -82,6 +85,6 @@ final class ShardPlan {
       if !found.isEmpty { found[found.count - 1].until = size.since + Self.overlapMinutes }
       found.append(size)
     }
-    if found.count >= sizes.count { sizes = found }
+    return found
   }
 }

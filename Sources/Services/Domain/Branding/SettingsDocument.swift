@@ -28,16 +28,23 @@ public enum SettingsTable {
 
 /// Loop-bound.
 public final class SettingsDocument<Value: APIObject> {
-  public private(set) var value = Value.blank
+  private struct Copy {
+    var value = Value.blank
+    var version: Int64 = 0
+  }
+
+  public var value: Value { follower.last?.value ?? .blank }
   /// 0 until the first change.
-  public private(set) var version: Int64 = 0
+  public var version: Int64 { follower.last?.version ?? 0 }
 
   private let name: String
   private let session: AvailableSession
+  private let follower: TableFollower<Copy>
 
   public init(_ name: String, session: AvailableSession) {
     self.name = name
     self.session = session.acceptingOneReplica
+    follower = TableFollower(clock: session.clock, version: \.version)
   }
 
   /// For a background job. It reads only the version while that is unchanged, and needs no quorum.
@@ -48,17 +55,16 @@ public final class SettingsDocument<Value: APIObject> {
       do {
         try await read()
       } catch QueryFailure.request {
-        try take(await session.execute(SettingsTable.select, [.text(name)]), mayBeOlder: false)
+        try await follower.refresh { _ in try copy(in: await session.execute(SettingsTable.select, [.text(name)])) }
       }
     }
   }
 
   /// Sees every acknowledged change.
   public func read() async throws {
-    let before = version
-    let rows = try await session.strong.sharing(maxAge: .zero).read(SettingsTable.select, [.text(name)])
-    // A restore may lower the version, but a read that another has overtaken must not.
-    try take(rows, mayBeOlder: version == before)
+    try await follower.refresh(followsRestores: true) {
+      try copy(in: await session.strong.sharing(maxAge: $0).read(SettingsTable.select, [.text(name)]))
+    }
   }
 
   /// - Parameter change: must be idempotent. It runs again after a concurrent change.
@@ -83,10 +89,9 @@ public final class SettingsDocument<Value: APIObject> {
     }
   }
 
-  private func take(_ rows: Rows, mayBeOlder: Bool) throws {
-    let stored: Int64 = try rows.first?.required("version") ?? 0
-    guard stored > version || (mayBeOlder && stored < version) else { return }
-    value = try rows.first.map { Value(response: try JSON(parsing: $0.required("body") as String)) } ?? .blank
-    version = stored
+  private func copy(in rows: Rows) throws -> Copy {
+    guard let row = rows.first else { return Copy() }
+    let body = try JSON(parsing: row.required("body") as String)
+    return Copy(value: Value(response: body), version: try row.required("version"))
   }
 }

@@ -32,7 +32,7 @@ public struct SimpleStatement: Equatable, Sendable {
 /// Rather answers from one replica than not at all. Loop-bound.
 public final class AvailableSession {
   let session: Session
-  let clock: any Clock
+  public let clock: any Clock
   private let wholeUntil: () -> Int64?
   private let shared: Shared
   private let rule: QuorumRule

@@ -30,4 +30,23 @@ import Web
     }
     #expect(follower.last == newer)
   }
+
+  @Test func aVersionFallsOnlyForARestore() throws {
+    let follower = TableFollower<Int64>(clock: loop.clock) { $0 }
+    try loop.run {
+      await follower.refresh { _ in
+        await follower.refresh { _ in 4 }
+        return 5
+      }
+      await follower.refresh { _ in 3 }
+      #expect(follower.last == 5)
+      await follower.refresh(followsRestores: true) { _ in
+        await follower.refresh { _ in 6 }
+        return 5
+      }
+      #expect(follower.last == 6)
+      await follower.refresh(followsRestores: true) { _ in 2 }
+      #expect(follower.last == 2)
+    }
+  }
 }

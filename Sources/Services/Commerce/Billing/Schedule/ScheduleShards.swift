@@ -6,6 +6,7 @@
 import Base
 import Sessions
 import Web
+import World
 
 /// Loop-bound.
 final class ScheduleShards {
@@ -16,12 +17,14 @@ final class ScheduleShards {
   static let minCount = 16
 
   /// As far as this node knows.
-  private(set) var count = minCount
+  var count: Int { max(Self.minCount, follower.last ?? 0) }
+  private let follower: TableFollower<Int>
   private let session: StrongSession
   private let hostID: UUID
   private let members: () -> [ClusterMember]
 
-  init(session: StrongSession, hostID: UUID, members: @escaping () -> [ClusterMember]) {
+  init(session: StrongSession, clock: any Clock, hostID: UUID, members: @escaping () -> [ClusterMember]) {
+    follower = TableFollower(clock: clock) { Int64($0) }
     self.session = session
     self.hostID = hostID
     self.members = members
@@ -51,15 +54,17 @@ final class ScheduleShards {
   /// Reads the count, and raises it if the cluster has grown.
   private func follow() async throws {
     let select = SimpleStatement("SELECT shards FROM marquee_strong.billing_shard_count WHERE scope = 'all'", [])
-    let rows = try await session.sharing(maxAge: .seconds(5)).readCommitted(select)
-    let stored: Int? = try rows.first?.optional("shards")
-    count = max(count, stored ?? 0)
+    var stored: Int?
+    try await follower.refresh(sharedAge: .seconds(5)) { age in
+      stored = try await session.sharing(maxAge: age).readCommitted(select).first?.optional("shards")
+      return stored ?? 0
+    }
     // After a restore the stored count may be lower than the one that this node has used.
     let wanted = max(count, members().count)
     guard wanted > (stored ?? Self.minCount) else { return }
     let isRaised = try await session.settle(
       "UPDATE marquee_strong.billing_shard_count SET shards = ? WHERE scope = 'all' IF shards = ?",
       [.int(wanted), .int(stored.map(Int64.init))])
-    if isRaised { count = wanted }
+    if isRaised { await follower.refresh { _ in wanted } }
   }
 }
