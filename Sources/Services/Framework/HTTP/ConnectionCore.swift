@@ -210,25 +210,16 @@ public struct ConnectionCore: Core {
     }
   }
 
-  /// The handler's answer begins. `lengthBytes` is its body's length, nil where it is not known yet.
-  public mutating func beginAnswer(_ head: ResponseHead, lengthBytes: UInt64?) -> AnswerShape {
+  /// The handler's answer begins. `lengthBytes` is its body's length.
+  public mutating func beginAnswer(_ head: ResponseHead, lengthBytes: UInt64) -> AnswerShape {
     defer { assertInvariants() }
     guard phase == .serving, answerCloses == nil else {
       fatalError("an answer while \(phase), closes \(answerCloses as Any)")
     }
     isBodyWanted = false
     requestDeadline = .never
-    var framing = ResponseFraming.none
-    if !head.neverHasBody {
-      if let lengthBytes {
-        framing = .length(lengthBytes)
-      } else {
-        framing = version == .http11 ? .chunked : .untilClose
-      }
-    }
-    let closes =
-      closesAfterAnswer || requestCount >= limits.maxRequests || framing == .untilClose
-      || !(isBodyComplete || canDiscardBody)
+    let framing: ResponseFraming = head.neverHasBody ? .none : .length(lengthBytes)
+    let closes = closesAfterAnswer || requestCount >= limits.maxRequests || !(isBodyComplete || canDiscardBody)
     answerCloses = closes
     return AnswerShape(
       framing: framing, sendsBody: framing != .none && method != .head, closes: closes,

@@ -123,9 +123,6 @@ public enum ResponseFraming: Equatable, Sendable {
   case none
   /// So many bytes; announced also where HEAD lets them away.
   case length(UInt64)
-  case chunked
-  /// It ends with the connection (HTTP/1.0, length unknown).
-  case untilClose
 }
 
 extension ByteWriter {
@@ -142,12 +139,11 @@ extension ByteWriter {
     append("\r\n" as StaticString)
     head.writeFields(to: &self)
     switch framing {
-    case .none, .untilClose: break
+    case .none: break
     case .length(let bytes):
       append("Content-Length: " as StaticString)
       append(utf8: String(bytes))
       append("\r\n" as StaticString)
-    case .chunked: append("Transfer-Encoding: chunked\r\n" as StaticString)
     }
     if closes {
       append("Connection: close\r\n" as StaticString)
@@ -156,16 +152,4 @@ extension ByteWriter {
     }
     append("\r\n" as StaticString)
   }
-
-  /// One chunk; an empty one would end the body and is not written.
-  public mutating func chunk(_ bytes: [UInt8]) {
-    guard !bytes.isEmpty else { return }
-    append(utf8: String(bytes.count, radix: 16))
-    append("\r\n" as StaticString)
-    append(bytes)
-    append("\r\n" as StaticString)
-  }
-
-  /// The end of a chunked body.
-  public mutating func lastChunk() { append("0\r\n\r\n" as StaticString) }
 }

@@ -49,7 +49,7 @@ private struct Script {
   }
 
   @discardableResult
-  mutating func answer(_ status: Int = 200, length: UInt64? = 2) -> AnswerShape {
+  mutating func answer(_ status: Int = 200, length: UInt64 = 2) -> AnswerShape {
     let shape = core.beginAnswer(ResponseHead(status), lengthBytes: length)
     var out: [ConnectionDirective] = []
     core.endAnswer(now: now, into: &out)
@@ -134,18 +134,14 @@ private func put(_ body: String, length: Int? = nil, _ fields: String = "") -> S
     #expect(script.answer() == AnswerShape(framing: .length(2), sendsBody: false, closes: false, saysKeepAlive: false))
     script.receive(get("/"))
     #expect(script.answer(304).framing == .none)
-    script.receive(get("/"))
-    #expect(script.answer(length: nil).framing == .chunked)
   }
 
   @Test func http10() {
     var script = Script()
     script.receive(get("/", "Connection: keep-alive\r\n", version: "1.0"))
     #expect(script.answer() == AnswerShape(framing: .length(2), sendsBody: true, closes: false, saysKeepAlive: true))
-    script.receive(get("/", "Connection: keep-alive\r\n", version: "1.0"))
-    #expect(
-      script.answer(length: nil)
-        == AnswerShape(framing: .untilClose, sendsBody: true, closes: true, saysKeepAlive: false))
+    script.receive(get("/", version: "1.0"))
+    #expect(script.answer() == AnswerShape(framing: .length(2), sendsBody: true, closes: true, saysKeepAlive: false))
     #expect(script.said() == ["GET /", "GET /", "finish"])
   }
 

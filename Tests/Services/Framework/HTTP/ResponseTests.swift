@@ -17,8 +17,8 @@ import Testing
       written(head, .length(5)) == "HTTP/1.1 200 OK\r\nDate: D\r\nContent-Type: text/plain\r\nContent-Length: 5\r\n\r\n"
     )
     #expect(
-      written(ResponseHead(404), .chunked, closes: true)
-        == "HTTP/1.1 404 Not Found\r\nDate: D\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n")
+      written(ResponseHead(404), .length(0), closes: true)
+        == "HTTP/1.1 404 Not Found\r\nDate: D\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
     #expect(written(ResponseHead(204), .none) == "HTTP/1.1 204 No Content\r\nDate: D\r\n\r\n")
   }
 
@@ -34,15 +34,6 @@ import Testing
     head.set("vary", "b")
     #expect(head.fields.count == 1)
     #expect(head.value(of: "VARY") == "b")
-  }
-
-  @Test func chunks() {
-    var writer = ByteWriter()
-    writer.chunk([UInt8](repeating: 0x61, count: 26))
-    writer.chunk([])
-    writer.lastChunk()
-    #expect(
-      String(decoding: writer.bytes, as: UTF8.self) == "1a\r\n" + String(repeating: "a", count: 26) + "\r\n0\r\n\r\n")
   }
 }
 
