@@ -33,7 +33,8 @@ public struct Cell: Equatable, Sendable {
   public var isExpiring: Bool { ttlSeconds > 0 && value != nil }
 
   public func isLive(nowInSeconds: Int64) -> Bool {
-    value != nil && (ttlSeconds == 0 || nowInSeconds < localDeletionSeconds)
+    countStep()
+    return value != nil && (ttlSeconds == 0 || nowInSeconds < localDeletionSeconds)
   }
 }
 

@@ -25,6 +25,7 @@ extension Cell {
 
   /// The order of cells within a row.
   static func precedes(_ a: Cell, _ b: Cell) -> Bool {
+    countStep()
     if a.column != b.column { return a.column < b.column }
     switch (a.path, b.path) {
     case (nil, nil), (_, nil): return false

@@ -1,8 +1,8 @@
 import Base
-import Data
 import Testing
 
 @testable import CQL
+@testable import Data
 
 @Suite struct MutationTests {
   private func mutations(_ text: String, _ values: [BoundValue] = [], seed: UInt64 = 7) throws -> [Mutation] {
@@ -171,11 +171,18 @@ import Testing
         "UPDATE coll SET m[?] = 1 WHERE k = 1", try standardSchema()
       ).body
     else { fatalError() }
-    var batch = BatchMutations()
-    for number in 0..<30_000 { try batch.add(modification, context([.bytes(Values.text("\(number)"))])) }
-    let all = batch.mutations()
-    #expect(all.count == 1)
-    #expect(try all[0].partition.entries[0].row().cells.count == 30_000)
+    func steps(statements count: Int) throws -> Int {
+      try StepCount.of {
+        var batch = BatchMutations()
+        for number in 0..<count { try batch.add(modification, context([.bytes(Values.text("\(number)"))])) }
+        let all = batch.mutations()
+        #expect(all.count == 1)
+        #expect(try all[0].partition.entries[0].row().cells.count == count)
+      }
+    }
+    // The square of eight times the statements would be 64 times the steps.
+    let growth = try steps(statements: 2_000) / steps(statements: 250)
+    #expect((6...20).contains(growth))
   }
 
   @Test func membersOfABatchSeeARowOnceThoughEachReadsIt() throws {

@@ -1,10 +1,10 @@
 // Lists whose elements are changed by place or value are read before they are written.
 
-import Data
 import Storage
 import TestStore
 import Testing
 
+@testable import Data
 @testable import Query
 @testable import Sessions
 
@@ -76,12 +76,20 @@ import Testing
 
   /// What a batch takes must not grow with its statements times what all of them read.
   @Test func aBatchChangesManyElementsOfOneList() {
-    let bed = Self.bed()
-    let count = 300
-    _ = bed.rows("INSERT INTO s (k, v) VALUES (1, [\(Array(repeating: "1", count: count).joined(separator: ", "))])")
-    let members = (0..<count).map { BatchMember.text("UPDATE s SET v[\($0)] = 2 WHERE k = 1", .positional([])) }
-    bed.engine.batch(.unlogged, members, QueryOptions(principal: .anonymous, keyspace: "k")) { _ in }
-    #expect(bed.rows("SELECT v FROM s") == ["[\(Array(repeating: "2", count: count).joined(separator: ", "))]"])
+    func steps(elements count: Int) -> Int {
+      func list(of element: String) -> String { "[\(Array(repeating: element, count: count).joined(separator: ", "))]" }
+      let bed = Self.bed()
+      _ = bed.rows("INSERT INTO s (k, v) VALUES (1, \(list(of: "1")))")
+      let members = (0..<count).map { BatchMember.text("UPDATE s SET v[\($0)] = 2 WHERE k = 1", .positional([])) }
+      let steps = StepCount.of {
+        bed.engine.batch(.unlogged, members, QueryOptions(principal: .anonymous, keyspace: "k")) { _ in }
+      }
+      #expect(bed.rows("SELECT v FROM s") == [list(of: "2")])
+      return steps
+    }
+    // Each statement reads the whole list, so four times as many take 16 times the steps. The cube would be 64.
+    let growth = steps(elements: 80) / steps(elements: 20)
+    #expect((3...24).contains(growth))
   }
 
   @Test func staticAndClusteredLists() {

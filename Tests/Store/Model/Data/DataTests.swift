@@ -71,13 +71,19 @@ struct RandomData {
   /// A client may write a collection of many elements: what that takes must not grow with the square of them.
   @Test func aRowOfManyElementsIsPutInOrder() {
     var generator = SeededGenerator(seed: 1)
-    var row = Row()
-    for _ in 0..<60_000 {
-      let path = (0..<4).map { _ in UInt8(generator.below(256)) }
-      row.cells.append(Cell(column: 1, path: path, timestampMicroseconds: 1, localDeletionSeconds: 0, value: [1]))
+    func steps(elements count: Int) -> Int {
+      var row = Row()
+      for _ in 0..<count {
+        let path = (0..<4).map { _ in UInt8(generator.below(256)) }
+        row.cells.append(Cell(column: 1, path: path, timestampMicroseconds: 1, localDeletionSeconds: 0, value: [1]))
+      }
+      let steps = StepCount.of { row.normalize() }
+      #expect(zip(row.cells, row.cells.dropFirst()).allSatisfy(Cell.precedes))
+      return steps
     }
-    row.normalize()
-    #expect(zip(row.cells, row.cells.dropFirst()).allSatisfy(Cell.precedes))
+    // The square of eight times the elements would be 64 times the steps.
+    let growth = steps(elements: 4_000) / steps(elements: 500)
+    #expect((6...20).contains(growth))
   }
 
   /// Whatever order and grouping partitions are merged in, the bytes come out the same.
