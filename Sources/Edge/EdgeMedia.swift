@@ -63,7 +63,7 @@ final class EdgeMedia {
         (403, "The URL is invalid or has expired."), (404, "This edge cannot serve it now."),
         (412, "If-Match does not match the file."), (416, "The range is outside the file."),
         (429, "This edge is busy."),
-      ], result: .binary
+      ], result: .mediaFile
     ) { try await self.serve($0) }
     route.shortcut = { self.serveAtOnce($0, path: $1["path"] ?? "") }
     return route

@@ -205,7 +205,8 @@ public final class EdgeServer {
   private var metricsRoute: Route {
     Route(
       .get, "/metrics", access: .open, listener: .admin, operation: "metrics",
-      summary: "Returns the metrics in the Prometheus text format.", answers: [(200, "Metrics.")], result: .binary
+      summary: "Returns the metrics in the Prometheus text format.", answers: [(200, "Metrics.")],
+      result: .file(["text/plain"])
     ) { _ in
       let loops = await self.onEachLoop { $0.figures }
       var lines = MetricLines()

@@ -30,7 +30,7 @@ final class MediaServing {
     healthRoute = Route(
       .get, "/health", access: .open, priority: .cluster, operation: "health",
       summary: "Says whether players should be sent here.", answers: [(200, "Yes."), (503, "No; see detail.")],
-      result: .binary
+      result: .file(["application/json"])
     ) { _ in
       do { try await health() } catch let problem as Problem { return problem.response }
       return WebResponse(json: .object(["status": "ok", "name": .string(name)]))

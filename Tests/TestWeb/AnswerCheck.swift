@@ -27,12 +27,13 @@ struct AnswerCheck {
       if answer.text.isEmpty { return }
       throw UntrueDocument(description: "\(route.operation) has a body with \(answer.status), and none is shown")
     }
-    if content["*/*"] != nil { return }
-    guard let type = answer.header("Content-Type"), let shown = content[type] else {
+    guard let type = answer.header("Content-Type")?.prefix(while: { $0 != ";" }), let shown = content[String(type)]
+    else {
       throw UntrueDocument(
         description:
           "\(route.operation) answers \(answer.header("Content-Type") ?? "without a type"), not \(content.text)")
     }
+    guard type.hasSuffix("json") else { return }
     guard let schema = shown["schema"], let json = answer.json else {
       throw UntrueDocument(description: "\(route.operation): no schema for \(answer.text)")
     }
@@ -47,6 +48,10 @@ struct AnswerCheck {
       guard let target = document["components"]?["schemas"]?[String(name)] else { return "no schema \(name)" }
       return problem(with: value, target, at: pointer)
     }
+    if let choices = schema["anyOf"]?.array {
+      let problems = choices.map { problem(with: value, $0, at: pointer) }
+      return problems.contains(nil) ? nil : problems[0]
+    }
     let types = schema["type"]?.array ?? [schema["type"] ?? .null]
     guard types.contains(where: { has(value, $0.string ?? "") }) else {
       return "\(pointer) is no \(schema["type"]?.text ?? "known type")"
@@ -55,6 +60,9 @@ struct AnswerCheck {
     if schema["format"]?.string == "uuid", value.string.flatMap(UUID.init) == nil { return "\(pointer) is no UUID" }
     if let items = value.array, let item = schema["items"] {
       return items.enumerated().lazy.compactMap { problem(with: $1, item, at: "\(pointer)/\($0)") }.first
+    }
+    if let members = value.members, let entry = schema["additionalProperties"], entry.members != nil {
+      return members.lazy.compactMap { problem(with: $0.value, entry, at: "\(pointer)/\($0.key)") }.first
     }
     guard let members = value.members, let properties = schema["properties"] else { return nil }
     for name in (schema["required"]?.array ?? []).compactMap(\.string) where value[name] == nil {

@@ -106,9 +106,9 @@ private struct CommandField {
     case .boolean: nil
     case .integer, .number: "N"
     case .string: "TEXT"
-    case .oneOf(let texts): texts.joined(separator: "|")
+    case .oneOf(let texts, _): texts.joined(separator: "|")
     case .array: "LIST"
-    case .object: "JSON"
+    case .object, .map: "JSON"
     case .nullable(let kind): placeholder(of: kind)
     }
   }
@@ -134,7 +134,7 @@ private struct CommandField {
     case .number:
       guard let number = Double(text), number.isFinite else { throw refusal("a number") }
       return .number(number)
-    case .object:
+    case .object, .map:
       guard let json = try? JSON(parsing: text), json.members != nil else { throw refusal("a JSON object") }
       return json
     }
@@ -153,7 +153,7 @@ extension CommandResult {
     var tables: [String] = []
     for field in fields {
       guard let value = json[field.name] else { continue }
-      guard case .array(of: .object(let columns)) = field.kind, !columns.isEmpty else {
+      guard case .array(of: .object(let columns, _)) = field.kind, !columns.isEmpty else {
         pairs.append([field.name, cell(value)])
         continue
       }

@@ -15,7 +15,7 @@ struct BrandRoutes {
       Route(
         .get, "/legal/{page}", access: .open, operation: "legalPage",
         summary: "Returns the terms, privacy or contact page. ?version=N selects an earlier version.",
-        answers: [(200, "The page."), (404, "It is not published.")], result: .binary,
+        answers: [(200, "The page."), (404, "It is not published.")], result: .html,
         handler: legalPage),
     ]
   }
@@ -24,7 +24,8 @@ struct BrandRoutes {
     Route(
       .get, "/brand/{digest}/{file}", access: .open, listener: listener, priority: .streaming, operation: operation,
       summary: "Returns the service's current logo, icon, colours or translation.",
-      answers: [(200, "The file."), (404, "The service has no such file.")], result: .binary
+      answers: [(200, "The file."), (404, "The service has no such file.")],
+      result: .file(["image/png", "image/svg+xml", "text/css", "application/json"])
     ) { request in
       try? await brand.load()
       guard let file = brand.assets[request.parameters["file"] ?? ""] else {

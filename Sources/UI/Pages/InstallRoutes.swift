@@ -38,7 +38,7 @@ struct InstallRoutes {
   ) -> Route {
     Route(
       .get, path, access: .open, operation: operation, summary: "Returns the web app's \(name).",
-      answers: [(200, "The file.")], result: .binary
+      answers: [(200, "The file.")], result: .file([type])
     ) { _ in
       let bytes = Array(try await text(.embedded).utf8)
       var response = WebResponse(200, contentType: type + "; charset=utf-8", bytes: bytes)

@@ -41,7 +41,7 @@ public final class PageService: Service {
       return Route(
         .get, path, access: .open,
         operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
-        summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .binary
+        summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .html
       ) { request in
         // Without the store, the app still has to load and explain that.
         try? await self.brand.load()

@@ -10,7 +10,7 @@ extension SiteFiles {
       .get, "/assets/{version}/{path...}", access: .open, listener: listener, priority: .streaming,
       operation: operation, summary: "Returns a static asset of the web app.",
       answers: [(200, "The file."), (404, "No such asset in this release.")],
-      result: .binary
+      result: .file(mediaTypes)
     ) { request in
       let site = SiteFiles.embedded
       guard request.parameters["version"] == site.version, let file = site.files[request.parameters["path"] ?? ""]

@@ -22,6 +22,8 @@ struct SiteFiles: Sendable {
     "js": "text/javascript; charset=utf-8", "css": "text/css; charset=utf-8", "svg": "image/svg+xml; charset=utf-8",
     "png": "image/png", "webmanifest": "application/manifest+json",
   ]
+  /// Without their charsets.
+  static let mediaTypes = types.values.map { String($0.prefix { $0 != ";" }) }.sorted() + ["text/plain"]
 
   let version: String
   let files: [String: File]

@@ -21,14 +21,14 @@ enum StaffPages {
   private static func console(_ path: String, operation: String) -> Route {
     Route(
       .get, path, access: .open, listener: .admin, operation: operation, summary: "Returns a page of the console.",
-      answers: [(200, "The page.")], result: .binary
+      answers: [(200, "The page.")], result: .html
     ) { _ in WebResponse(200, app: SiteFiles.embedded.consoleShell, policy: .console) }
   }
 
   private static func desk(_ path: String, on listener: RouteListener, operation: String) -> Route {
     Route(
       .get, path, access: .open, listener: listener, operation: operation, summary: "Returns a page of the desk.",
-      answers: [(200, "The page.")], result: .binary
+      answers: [(200, "The page.")], result: .html
     ) { _ in
       let document = SiteFiles.embedded.deskShell.replacing("{listener}", with: listener == .admin ? "admin" : "api")
       return WebResponse(200, app: document, policy: .desk)

@@ -4,6 +4,7 @@ import Web
 
 /// Only the provider knows its number.
 public struct Card: StoredObject, Sendable {
+  public static let schemaName = "SavedCard"
   /// The raw values are Stripe's.
   public enum Kind: String, APIValue, CaseIterable, Sendable {
     case card, link

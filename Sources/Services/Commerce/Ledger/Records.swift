@@ -5,6 +5,7 @@ import Web
 
 /// An invoice, or a credit note that corrects one. It names no person, and once it has its number it never changes.
 public struct Document: StoredObject, Sendable {
+  public static let schemaName = "LedgerDocument"
   public struct Line: StoredObject, Sendable {
     public var text = ""
     public var amount: Int64 = 0

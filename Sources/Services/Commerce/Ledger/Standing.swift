@@ -135,6 +135,7 @@ public struct Order: StoredObject, Sendable {
 }
 
 public struct Standing: StoredObject, Sendable {
+  public static let schemaName = "BillingStanding"
   /// Whose prices and calendar it has.
   public var country: String?
   /// Within the country, such as `NY`.

@@ -19,7 +19,7 @@ extension TestProvider: Service {
       Route(
         .get, "/test-payments/{id}", access: .open, operation: "testPaymentPage",
         summary: "Returns the test provider's page for choosing a card or authenticating a payment.",
-        answers: [(200, "The page."), Self.absent], result: .binary
+        answers: [(200, "The page."), Self.absent], result: .html
       ) { request in self.response(try await self.visited(request)) },
       Route(
         .post, "/test-payments/{id}/{choice}", access: .open, operation: "testPaymentChoice",

@@ -15,6 +15,7 @@ extension ArtworkService: Service {
       "width", .integer, isRequired: false,
       "Width in pixels (default: \(Variant.defaultWidth)), rounded up to a stored size. Images are never upscaled.")
   ]
+  private static let image = RouteBody.file(["image/jpeg", "image/webp", "image/svg+xml"])
   private static let answers = [
     (200, "The image: WebP if Accept lists it, otherwise JPEG. A generated poster is SVG."), (304, "Not modified."),
     (404, "No such title or artwork."), (412, "If-Match does not match the image."),
@@ -38,13 +39,13 @@ extension ArtworkService: Service {
         .get, "/api/v1/titles/{video_id}/poster", access: .open, priority: .browsing, operation: "poster",
         summary: "Returns a live title's poster: the uploaded image, else a video frame, else a generated poster.",
         query: Self.query,
-        answers: Self.answers, result: .binary
-      ) { request in try await self.show(.poster, request) },
+        answers: Self.answers, result: Self.image
+      ) { request in try await self.show(.poster, request) }.forViewers(),
       Route(
         .get, "/api/v1/titles/{video_id}/artwork/{kind}", access: .open, priority: .browsing, operation: "artwork",
         summary: "Returns a live title's artwork of one kind: \(ArtworkKind.names).", query: Self.query,
-        answers: Self.answers, result: .binary
-      ) { request in try await self.show(request.kind, request) },
+        answers: Self.answers, result: Self.image
+      ) { request in try await self.show(request.kind, request) }.forViewers(),
     ]
   }
 
@@ -54,7 +55,7 @@ extension ArtworkService: Service {
         .get, Self.editorsPath, access: .content, operation: "previewArtwork",
         summary: "Returns a title's uploaded image or video frame, even if the title is not live.", query: Self.query,
         answers: Self.answers,
-        result: .binary
+        result: Self.image
       ) { request in
         guard let response = try await self.stored(request.kind, request, caching: "private, no-cache") else {
           throw ArtworkFailure.noArtwork

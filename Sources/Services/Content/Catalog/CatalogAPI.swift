@@ -30,6 +30,7 @@ public struct ExportedTitle: APIObject {
 }
 
 public struct ExportPage: APIObject {
+  public static let schemaName = "CatalogExportPage"
   public static var blank: Self { Self() }
   public var titles: [APIVerbatim<ExportedTitle>] = []
   public var nextCursor: String?

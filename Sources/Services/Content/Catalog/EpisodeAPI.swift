@@ -79,9 +79,9 @@ public struct EpisodeChanges: APIObject {
   }
 
   private static var episodeKind: RouteField.Kind {
-    guard case .object(var fields) = EpisodeRelease.apiKind(isRequest: true) else { return .object([]) }
+    guard case .object(var fields, _) = EpisodeRelease.apiKind(isRequest: true) else { return .object([]) }
     for index in fields.indices { fields[index].isRequired = fields[index].name == "episode_id" }
-    return .object(fields)
+    return .object(fields, name: { "EpisodeChange" })
   }
 
   func releases(in series: Title) throws -> [EpisodeRelease] {

@@ -11,7 +11,18 @@ public struct TitlePatch: APIObject {
   public func list(_ field: inout APIFields) {
     for known in Title.fields {
       var value: JSON?
-      field(known.name, &value, known.note, kind: .nullable(known.kind), format: known.format)
+      field(known.name, &value, known.note, kind: .nullable(Self.patch(of: known.kind)), format: known.format)
+    }
+  }
+
+  /// Maps and objects are merged too.
+  private static func patch(of kind: RouteField.Kind) -> RouteField.Kind {
+    switch kind {
+    case .map(let value): return .map(of: .nullable(patch(of: value)))
+    case .object(var fields, let name?):
+      for index in fields.indices { fields[index].isRequired = false }
+      return .object(fields, name: { name() + "Patch" })
+    default: return kind
     }
   }
 }

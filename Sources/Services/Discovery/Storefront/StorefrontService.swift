@@ -98,7 +98,7 @@ public final class StorefrontService: Service {
         .get, "/robots.txt", access: .open, priority: .browsing, operation: "robots",
         summary: "Tells crawlers which pages to read.",
         answers: [(200, "The rules."), (404, "The storefront is off.")],
-        result: .binary
+        result: .file(["text/plain"])
       ) { request in
         guard self.settings.value.isOn else { throw Self.off }
         return Self.response(Sitemap.robots(of: self.site(request)), type: "text/plain")
@@ -110,7 +110,7 @@ public final class StorefrontService: Service {
         answers: [
           (200, "The sitemap, or an index of its files."), (400, "No such page."),
           (404, "The storefront or its indexing is off."), (503, "The catalogue is still loading."),
-        ], result: .binary
+        ], result: .file(["application/xml"])
       ) { Self.response(try self.sitemap($0).text, type: "application/xml") },
     ]
   }
@@ -143,7 +143,7 @@ public final class StorefrontService: Service {
         guard self.isOpen else { throw Trailers.missing }
         let visitor = self.visitor(request)
         return WebResponse(try await self.sources.trailers.grant(request, to: visitor.viewers))
-      },
+      }.forViewers(),
       Route(
         .get, "/api/v1/titles/{video_id}/trailer", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "trailer", summary: "Returns the manifests of a title's trailer. It needs no plan or stream slot.",

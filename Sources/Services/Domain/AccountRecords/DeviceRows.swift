@@ -7,6 +7,7 @@ import Web
 /// The session of a signed-in device.
 public struct SignIn: Equatable, Sendable, APIListItem {
   public static let listName = "sessions"
+  public static let schemaName = "DeviceSession"
   public static let blank = SignIn(id: .blank, device: "", esn: nil, createdMilliseconds: 0)
 
   public var id: UUID

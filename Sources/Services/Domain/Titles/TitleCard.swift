@@ -7,6 +7,9 @@ import Web
 public struct ListedTitle<Details: APIObject>: APIListItem {
   public static var blank: Self { Self() }
   public static var listName: String { "videos" }
+  public static var schemaName: String {
+    Details.fields.isEmpty ? "ListedTitle" : "ListedTitleWith" + Details.schemaName
+  }
   public var id = ""
   public var title = ""
   public var artwork = ""

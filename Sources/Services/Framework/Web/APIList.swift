@@ -9,6 +9,7 @@ public protocol APIListItem: APIObject {
 
 public struct APIList<Item: APIListItem>: APIObject {
   public static var blank: APIList { APIList([]) }
+  public static var schemaName: String { Item.schemaName + "List" }
   public var items: [Item]
 
   public init(_ items: [Item]) { self.items = items }
@@ -24,6 +25,7 @@ public struct APIList<Item: APIListItem>: APIObject {
 /// One page of such an array. `Cursors` makes the cursor.
 public struct APIPage<Item: APIListItem>: APIObject {
   public static var blank: APIPage { APIPage([], nextCursor: nil) }
+  public static var schemaName: String { Item.schemaName + "Page" }
   public var items: [Item]
   public var nextCursor: String?
 

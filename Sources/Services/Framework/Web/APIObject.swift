@@ -69,7 +69,9 @@ extension APIObject {
     try validate(request)
   }
 
-  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .object(schema(isRequest: isRequest)) }
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind {
+    .object(schema(isRequest: isRequest), name: { schemaName })
+  }
   public var apiJSON: JSON { json }
   public static func apiValue(_ json: JSON) -> Self? { json.members == nil ? nil : Self(response: json) }
 
@@ -197,10 +199,12 @@ extension RouteBody {
   public static let freeForm = RouteBody.json(Schema(fields: []))
 
   public static func request(_ type: (some APIObject).Type) -> RouteBody {
-    .json(Schema(fields: type.schema(isRequest: true)))
+    .json(Schema(fields: type.schema(isRequest: true), name: { type.schemaName }))
   }
 
-  public static func response(_ type: (some APIResponse).Type) -> RouteBody { .json(Schema(fields: type.fields)) }
+  public static func response(_ type: (some APIResponse).Type) -> RouteBody {
+    .json(Schema(fields: type.fields, name: { type.schemaName }))
+  }
 }
 
 extension WebResponse {

@@ -2,7 +2,10 @@
 
 import Base
 
-public protocol APIValue {
+public protocol APIValue: SendableMetatype {
+  /// What OpenAPI, and so a generated client, calls an object or an enum. By default it is the type's name after those
+  /// of the types around it. A type gives its own if that is taken or says little, and keeps it when it is renamed.
+  static var schemaName: String { get }
   static func apiKind(isRequest: Bool) -> RouteField.Kind
   /// OpenAPI's `format`, such as `uuid`.
   static var apiFormat: String? { get }
@@ -17,13 +20,19 @@ public protocol APIValue {
 }
 
 extension APIValue {
+  public static var schemaName: String {
+    // Such as "(extension in Catalog):Titles.Title.(unknown context at $1).Episode", where Titles is the module.
+    String(reflecting: Self.self).split(separator: ".").dropFirst().filter { !$0.hasPrefix("(") }.joined()
+  }
   public static var apiFormat: String? { nil }
   public static var isAPIOptional: Bool { false }
   public static func storedValue(_ json: JSON) -> Self? { apiValue(json) }
 }
 
 extension APIValue where Self: RawRepresentable<String> & CaseIterable {
-  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .oneOf(allCases.map { $0.rawValue }) }
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind {
+    .oneOf(allCases.map { $0.rawValue }, name: { schemaName })
+  }
   public var apiJSON: JSON { .string(rawValue) }
   public static func apiValue(_ json: JSON) -> Self? { json.string.flatMap { Self(rawValue: $0) } }
   public init(request: RequestValue) throws(Problem) {
@@ -129,7 +138,7 @@ extension Set: APIValue where Element: APIValue & Comparable {
 
 /// Written in the order of its keys.
 extension Dictionary: APIValue where Key == String, Value: APIValue {
-  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .object([]) }
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .map(of: Value.apiKind(isRequest: isRequest)) }
   public var apiJSON: JSON { .object(sorted { $0.key < $1.key }.map { JSON.Member($0.key, $0.value.apiJSON) }) }
   public static func apiValue(_ json: JSON) -> [String: Value]? {
     guard let members = json.members else { return nil }

@@ -218,7 +218,7 @@ extension RouteField.Kind {
     case .integer: Int64(text).map(JSON.integer) ?? .string(text)
     case .boolean: ["true": .bool(true), "false": .bool(false)][text] ?? .string(text)
     case .array(let item): .array(text.split(separator: ",").map { item.value(of: String($0)) })
-    case .string, .oneOf, .object, .number, .nullable: .string(text)
+    case .string, .oneOf, .object, .map, .number, .nullable: .string(text)
     }
   }
 }

@@ -1,4 +1,4 @@
-// The OpenAPI 3.1 document, derived from the route table and therefore true: it cannot show a route that is not
+// The OpenAPI 3.1 documents, derived from the route table and therefore true: they cannot show a route that is not
 // served, nor hide one that is.
 
 import Base
@@ -19,27 +19,73 @@ private struct OpenAPIDocument: APIObject {
   }
 }
 
+/// The routes that a document shows.
+public enum OpenAPIScope: Sendable {
+  /// All of the API's listener.
+  case api
+  /// Those that a viewer's app calls.
+  case viewer
+  case admin
+
+  fileprivate func shows(_ route: Route) -> Bool {
+    route.listener == listener && (self != .viewer || route.isForViewers)
+  }
+
+  private var listener: RouteListener { self == .admin ? .admin : .api }
+
+  fileprivate func route(_ handler: @escaping Route.Handler) -> Route {
+    let (path, operation, summary) =
+      switch self {
+      case .api: ("/api/v1/openapi.json", "openAPI", "Returns this OpenAPI document.")
+      case .viewer: ("/api/v1/openapi-viewer.json", "viewerOpenAPI", "Returns the OpenAPI document for viewers' apps.")
+      case .admin: ("/openapi.json", "openAPI", "Returns this OpenAPI document.")
+      }
+    return Route(
+      .get, path, access: .open, listener: listener, operation: operation, summary: summary,
+      answers: [(200, "OpenAPI 3.1.")], result: .response(OpenAPIDocument.self), handler: handler)
+  }
+}
+
+extension Service {
+  /// Its routes, which OpenAPI groups under the name of the service's module.
+  public var taggedRoutes: [Route] {
+    let routes = routes
+    for route in routes { route.service = Self.self }
+    return routes
+  }
+}
+
 extension RouteTable {
-  /// Adds the route that serves the document, which shows this route too. No route may come behind it.
+  /// Adds the routes that serve a listener's documents. A route that is added later is not shown.
   public mutating func addDocument(version: String, listener: RouteListener = .api) {
-    // The text is made of the whole table, so its route is made before it; it is made once.
-    var text: [UInt8] = []
-    add(
-      Route(
-        .get, listener == .api ? "/api/v1/openapi.json" : "/openapi.json", access: .open, listener: listener,
-        operation: "openAPI", summary: "Returns this OpenAPI document.",
-        answers: [(200, "OpenAPI 3.1.")],
-        result: .response(OpenAPIDocument.self)
-      ) { _ in WebResponse(200, contentType: "application/json", bytes: text) })
-    text = openAPI(version: version, listener: listener).utf8
+    let scopes: [OpenAPIScope] = listener == .api ? [.api, .viewer] : [.admin]
+    // The documents show stand-ins for their own routes, since a handler that held its route would never be freed.
+    let shown = routes + scopes.map { $0.route { _ in WebResponse(200) } }
+    for scope in scopes {
+      var text: [UInt8] = []
+      add(
+        scope.route { _ in
+          if text.isEmpty { text = OpenAPIWriter().document(shown, version: version, scope: scope).utf8 }
+          return WebResponse(200, contentType: "application/json", bytes: text)
+        })
+    }
   }
 
   /// The document for these routes.
-  public func openAPI(version: String, listener: RouteListener = .api) -> JSON {
+  public func openAPI(version: String, scope: OpenAPIScope = .api) -> JSON {
+    OpenAPIWriter().document(routes, version: version, scope: scope)
+  }
+}
+
+/// Writes one document.
+private struct OpenAPIWriter {
+  private let schemas = OpenAPISchemas()
+
+  func document(_ routes: [Route], version: String, scope: OpenAPIScope) -> JSON {
     var paths: [JSON.Member] = []
-    for route in routes where route.listener == listener {
+    for route in routes where scope.shows(route) {
       let path = Self.documentPath(route)
-      let operation = JSON.Member(route.method.rawValue.lowercased(), Self.operation(route))
+      let operation = JSON.Member(route.method.rawValue.lowercased(), operation(route))
       if let index = paths.firstIndex(where: { $0.key == path }), case .object(let members) = paths[index].value {
         paths[index].value = .object(members + [operation])
       } else {
@@ -48,7 +94,7 @@ extension RouteTable {
     }
     let components = JSON.object([
       "securitySchemes": .object(["bearer": .object(["type": "http", "scheme": "bearer", "bearerFormat": "JWT"])]),
-      "schemas": .object(["Problem": Self.problemSchema]),
+      "schemas": schemas.components,
     ])
     let info = JSON.object(["title": "Marquee", "version": .string(version)])
     return OpenAPIDocument(info: info, paths: .object(paths), components: components).json
@@ -64,19 +110,20 @@ extension RouteTable {
     }.joined()
   }
 
-  private static func operation(_ route: Route) -> JSON {
+  private func operation(_ route: Route) -> JSON {
     var members: [JSON.Member] = [
       JSON.Member("operationId", .string(route.operation)), JSON.Member("summary", .string(route.summary)),
+      JSON.Member("tags", [Self.tag(route)].apiJSON),
     ]
     var parameters = route.segments.compactMap { segment -> JSON? in
       switch segment {
       case .literal: nil
-      case .one(let name, let format): parameter(name, format: format)
-      case .rest(let name): parameter(name, note: "Matches the rest of the path, including slashes.")
+      case .one(let name, let format): Self.parameter(name, format: format)
+      case .rest(let name): Self.parameter(name, note: "Matches the rest of the path, including slashes.")
       }
     }
     parameters += route.query.map(queryParameter)
-    if route.isRepeatable { parameters.append(idempotencyKey) }
+    if route.isRepeatable { parameters.append(Self.idempotencyKey) }
     if !parameters.isEmpty { members.append(JSON.Member("parameters", .array(parameters))) }
     if let content = content(route.body, isRequest: true) {
       members.append(
@@ -91,6 +138,10 @@ extension RouteTable {
       members.append(JSON.Member("security", .array([.object(["bearer": .array([.string(scope)])])])))
     }
     return .object(members)
+  }
+
+  private static func tag(_ route: Route) -> String {
+    route.service.map { String(String(reflecting: $0).prefix { $0 != "." }) } ?? "Node"
   }
 
   private static func parameter(_ name: String, format: String? = nil, note: String = "") -> JSON {
@@ -110,8 +161,8 @@ extension RouteTable {
     "description": "A unique key, such as a UUID. A retry with the same key, on any node, takes effect only once.",
   ])
 
-  private static func queryParameter(_ field: RouteField) -> JSON {
-    var schema = schema(field.kind, isRequest: true)
+  private func queryParameter(_ field: RouteField) -> JSON {
+    var schema = schemas.schema(field.kind, isRequest: true)
     if let format = field.format { schema.append(JSON.Member("format", .string(format))) }
     var members: [JSON.Member] = [
       JSON.Member("name", .string(field.name)), JSON.Member("in", "query"),
@@ -123,99 +174,53 @@ extension RouteTable {
   }
 
   /// The body by its media type; nil where there is none.
-  private static func content(_ body: RouteBody, isRequest: Bool) -> JSON? {
+  private func content(_ body: RouteBody, isRequest: Bool) -> JSON? {
     switch body {
     case .none: nil
-    // Client generators leave out an operation whose request has no schema.
-    case .binary where isRequest:
-      .object(["application/octet-stream": .object(["schema": .object(["type": "string", "format": "binary"])])])
-    case .binary: .object(["*/*": .object([])])
+    case .file(let types): .object(types.map { Self.media($0, fileSchema(type: $0)) })
     case .form(let body):
-      // Like a response, a form may have unknown fields, and has no nulls.
-      .object([
-        JSON.Member(RouteBody.formType, .object(["schema": .object(schema(.object(body.fields), isRequest: false))]))
-      ])
+      // Like a response, a form may have unknown fields, and has no nulls. Generators make parameters of its fields.
+      .object([Self.media(RouteBody.formType, schemas.schema(.object(body.fields), isRequest: false))])
     case .json(let body):
       .object([
-        "application/json": .object(["schema": .object(schema(.object(body.fields), isRequest: isRequest))])
+        Self.media("application/json", schemas.schema(.object(body.fields, name: body.name), isRequest: isRequest))
       ])
     }
   }
 
-  /// JSON Schema's members for a value. What a request may not have besides is said; clients take more than an answer
-  /// has today.
-  private static func schema(_ kind: RouteField.Kind, isRequest: Bool) -> [JSON.Member] {
-    switch kind {
-    case .string: return [JSON.Member("type", "string")] + (isRequest ? [JSON.Member("minLength", 1)] : [])
-    case .integer: return [JSON.Member("type", "integer")]
-    case .boolean: return [JSON.Member("type", "boolean")]
-    case .number: return [JSON.Member("type", "number")]
-    case .nullable(let kind):
-      let members = schema(kind, isRequest: isRequest)
-      return [JSON.Member("type", .array([members[0].value, "null"]))] + members.dropFirst()
-    case .oneOf(let texts):
-      return [JSON.Member("type", "string"), JSON.Member("enum", .array(texts.map(JSON.string)))]
-    case .array(let item):
-      return [JSON.Member("type", "array"), JSON.Member("items", .object(schema(item, isRequest: isRequest)))]
-    case .object(let fields):
-      guard !fields.isEmpty else { return [JSON.Member("type", "object")] }
-      var members: [JSON.Member] = [JSON.Member("type", "object")]
-      if isRequest { members.append(JSON.Member("additionalProperties", false)) }
-      members.append(JSON.Member("required", .array(fields.filter(\.isRequired).map { .string($0.name) })))
-      let properties = fields.map { field in
-        var members = schema(field.kind, isRequest: isRequest)
-        if isRequest, !field.isRequired, case .string(let type) = members[0].value {
-          // Null is as good as nothing.
-          members[0].value = .array([.string(type), "null"])
-        }
-        if let format = field.format { members.append(JSON.Member("format", .string(format))) }
-        if !field.note.isEmpty { members.append(JSON.Member("description", .string(field.note))) }
-        return JSON.Member(field.name, .object(members))
-      }
-      members.append(JSON.Member("properties", .object(properties)))
-      return members
-    }
+  private static func media(_ type: String, _ schema: [JSON.Member]) -> JSON.Member {
+    JSON.Member(type, .object(["schema": .object(schema)]))
   }
 
-  private static func responses(_ route: Route) -> JSON {
-    var members: [JSON.Member] = []
-    let result = content(route.result, isRequest: false)
-    let failure = route.failure.map { content($0, isRequest: false) } ?? problemContent
-    for answer in route.answers + standardAnswers(of: route) {
-      var response = [JSON.Member("description", .string(answer.meaning))]
-      let hasNone = answer.status == 204 || answer.status == 304
-      if let content = answer.status >= 400 ? failure : hasNone ? nil : result {
-        response.append(JSON.Member("content", content))
-      }
-      members.append(JSON.Member(String(answer.status), .object(response)))
+  private func fileSchema(type: String) -> [JSON.Member] {
+    if type.hasSuffix("json") { return schemas.schema(.object([]), isRequest: false) }
+    return [JSON.Member("type", "string")] + (type.hasPrefix("text/") ? [] : [JSON.Member("format", "binary")])
+  }
+
+  private func responses(_ route: Route) -> JSON {
+    let problem = JSON.object([Self.media(Problem.contentType, schemas.schema(Problem.kind, isRequest: false))])
+    var members = route.answers.map { answer in
+      let body: JSON? =
+        switch answer.status {
+        case 204, 300..<400: nil
+        case 400...: route.failure.map { content($0, isRequest: false) } ?? problem
+        default: content(route.result, isRequest: false)
+        }
+      return JSON.Member(String(answer.status), .present(["description": .string(answer.meaning), "content": body]))
     }
-    if route.access != .open {
-      members.append(
-        JSON.Member(
-          "401", .object(["description": "The bearer token is missing or invalid.", "content": problemContent])))
+    for (status, meaning) in Self.standardAnswers(of: route) where !members.contains(where: { $0.key == status }) {
+      members.append(JSON.Member(status, .object(["description": .string(meaning), "content": problem])))
     }
-    members.append(
-      JSON.Member("default", .object(["description": "Any other failure.", "content": problemContent])))
     return .object(members)
   }
 
-  /// Those that a route need not list.
-  private static func standardAnswers(of route: Route) -> [(status: Int, meaning: String)] {
-    var answers = [(status: 503, meaning: "The node is busy, or too few nodes are up.")]
-    if route.members != nil || !route.query.isEmpty { answers.insert((400, "The request is malformed."), at: 0) }
-    return answers.filter { answer in !route.answers.contains { $0.status == answer.status } }
+  /// Those that a route need not list. They are problem documents, whatever its `failure` is.
+  private static func standardAnswers(of route: Route) -> [(status: String, meaning: String)] {
+    let hasBody = if case .none = route.body { false } else { true }
+    let hasInput = hasBody || !route.query.isEmpty || route.segments.contains { $0.parameter != nil }
+    var answers: [(status: String, meaning: String)] = []
+    if hasInput { answers.append(("400", "The request is malformed.")) }
+    if route.access != .open { answers.append(("401", "The bearer token is missing or invalid.")) }
+    return answers + [("503", "The node is busy, or too few nodes are up."), ("default", "Any other failure.")]
   }
-
-  private static let problemContent = JSON.object([
-    "application/problem+json": .object(["schema": .object(["$ref": "#/components/schemas/Problem"])])
-  ])
-
-  private static let problemSchema = JSON.object([
-    "type": "object", "required": .array(["type", "title", "status"]),
-    "properties": .object([
-      "type": .object(["type": "string", "format": "uri"]), "title": .object(["type": "string"]),
-      "status": .object(["type": "integer"]), "detail": .object(["type": "string"]),
-      "pointer": .object(["type": "string"]),
-    ]),
-  ])
 }

@@ -40,6 +40,13 @@ public struct Problem: Error, Equatable, Sendable {
 
   public static let contentType = "application/problem+json"
 
+  /// The schema of `json`.
+  public static let kind = RouteField.Kind.object(
+    [
+      RouteField("type", .string, format: "uri"), RouteField("title", .string), RouteField("status", .integer),
+      RouteField("detail", .string, isRequired: false), RouteField("pointer", .string, isRequired: false),
+    ], name: { "Problem" })
+
   /// For people.
   public var text: String { detail.isEmpty ? title : "\(title): \(detail)" }
 

@@ -45,12 +45,17 @@ public enum RouteListener: Equatable, Sendable {
 
 /// A member of a JSON object, as the OpenAPI document shows it; others are refused in requests and not sent in answers.
 public struct RouteField: Sendable {
+  /// Gives the name in OpenAPI's `components/schemas`. It is only called when a document is written.
+  public typealias SchemaName = @Sendable () -> String
+
   public indirect enum Kind: Sendable {
     case string, integer, number, boolean
     /// One of these texts.
-    case oneOf([String])
+    case oneOf([String], name: SchemaName? = nil)
     /// Without fields it may have any.
-    case object([RouteField])
+    case object([RouteField], name: SchemaName? = nil)
+    /// An object with any keys.
+    case map(of: Kind)
     case array(of: Kind)
     /// Or null.
     case nullable(Kind)
@@ -81,13 +86,17 @@ public enum RouteBody: Sendable {
   /// Other modules get one only from a declared type, by `request` or `response`.
   public struct Schema: Sendable {
     let fields: [RouteField]
+    var name: RouteField.SchemaName?
   }
 
   case none
   case json(Schema)
   case form(Schema)
-  /// Bytes of any kind.
-  case binary
+  /// Bytes of one of these media types.
+  case file([String])
+
+  public static let binary = file(["application/octet-stream"])
+  public static let html = file(["text/html"])
 
   /// The members of a JSON body; nil for others.
   var members: [String]? { if case .json(let schema) = self { schema.fields.map(\.name) } else { nil } }
@@ -195,7 +204,7 @@ public final class Route {
   /// Whether it may come again with an Idempotency-Key: what its body asks is known before it is served.
   var isRepeatable: Bool {
     switch body {
-    case .binary, .form: false
+    case .file, .form: false
     case .none, .json: method == .post
     }
   }
@@ -231,12 +240,26 @@ public final class Route {
 
   private(set) var expiredTokens: (seconds: Int64, hasProof: (WebRequest) -> Bool)?
 
+  /// Marks an open route that viewers' apps call. Those that take a viewer's token need no mark.
+  public func forViewers() -> Route {
+    isMarkedForViewers = true
+    return self
+  }
+
+  private var isMarkedForViewers = false
+
+  /// Whether the viewer's OpenAPI document shows it.
+  var isForViewers: Bool { isMarkedForViewers || [.user, .profile, .account].contains(access) }
+
+  /// Nil for the node's own routes.
+  var service: (any Service.Type)?
+
   /// Whether it answers with a file.
-  var isBinary: Bool { if case .binary = result { true } else { false } }
+  var isBinary: Bool { if case .file = result { true } else { false } }
 
   /// How long a handler may ask the store, seconds; nil: a file takes as long as it takes.
   var maxWaitSeconds: Int? {
-    if case .binary = body { return nil }
+    if case .file = body { return nil }
     return isBinary ? nil : 15
   }
 

@@ -48,6 +48,7 @@ extension ProfileDetails {
 
 struct KnownProfile: APIListItem {
   static let listName = "profiles"
+  static let schemaName = "Profile"
   static var blank: Self { Self() }
   var id = UUID.blank
   var details = ProfileDetails()

@@ -48,7 +48,7 @@ struct SessionRoutes {
       ) { request in
         let form = try SignUpRequest(request: request.json)
         return WebResponse(try await registration.signUp(form, request.ids, from: request.place), status: 201)
-      },
+      }.forViewers(),
       Route(
         .post, "/api/v1/sessions", access: .open, operation: "signIn", summary: "Signs a device in.",
         body: .request(SignInRequest.self),
@@ -59,7 +59,7 @@ struct SessionRoutes {
       ) { request in
         let form = try SignInRequest(request: request.json)
         return WebResponse(try await registration.signIn(form, request.ids, from: request.place), status: 201)
-      },
+      }.forViewers(),
       Route(
         .post, "/api/v1/sessions/refresh", access: .open, priority: .streaming, operation: "refreshSession",
         summary:
@@ -68,7 +68,7 @@ struct SessionRoutes {
         body: .request(RefreshRequest.self),
         answers: [(200, "The new tokens."), (403, "The device is no longer signed in.")],
         result: .response(SignedIn.self)
-      ) { WebResponse(try await sessions.refresh(RefreshRequest(request: $0.json).token)) },
+      ) { WebResponse(try await sessions.refresh(RefreshRequest(request: $0.json).token)) }.forViewers(),
       Route(
         .put, "/api/v1/password", access: .account, operation: "changePassword",
         summary: "Changes the password and signs all other devices out.", body: .request(PasswordChange.self),

@@ -15,7 +15,7 @@ struct IdentityRoutes {
       ) { request in
         try await brand.load()
         return WebResponse(ServiceIdentity(brand, origin: request.arrival.origin))
-      },
+      }.forViewers(),
       LaunchService.branding.route { _, _ in
         try await brand.read()
         return BrandingReport(brand)

@@ -93,7 +93,7 @@ public final class DeliveryService: Service {
         (412, "If-Match does not match the file."), (416, "The range is outside the file."),
         (503, "The file is damaged and no intact copy is reachable, or the stream cannot be checked."),
       ],
-      result: .binary
+      result: .mediaFile
     ) { request in try await Self.preferringAnotherNode(request) { try await self.serveMedia(request) } }
   }
 
@@ -196,7 +196,7 @@ public final class DeliveryService: Service {
         (200, "The licence."), (400, "The title is not packaged for this DRM system."),
         (403, "The URL is invalid or has expired, the title was taken down, or the licence server refused."),
         (404, "The URL is not a key URL."), (503, "Too few nodes are up, or the licence server is unavailable."),
-      ], result: .binary
+      ], result: .file(["application/json", "application/octet-stream"])
     ) { request in
       let grant = try await self.admit(request.parameters["path"] ?? "")
       let system = try request.query.optional("system")?.oneOf(DRMSystem.allCases.map(\.rawValue))

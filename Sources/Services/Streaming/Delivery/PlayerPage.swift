@@ -9,7 +9,7 @@ enum PlayerPage {
     Route(
       .get, MediaPath.player, access: .open, operation: "player",
       summary: "Returns a page that plays the HLS manifest whose path follows # in the page's URL.",
-      answers: [(200, "The page.")], result: .binary
+      answers: [(200, "The page.")], result: .html
     ) { _ in WebResponse(200, contentType: "text/html; charset=utf-8", bytes: [UInt8](text.utf8)) }
   }
 

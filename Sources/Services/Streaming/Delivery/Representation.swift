@@ -118,19 +118,21 @@ public struct Representation {
   }
 
   /// - Parameter type: the name's ending.
-  static func contentType(_ type: String) -> String {
-    switch type {
-    case "mpd": "application/dash+xml"
-    case "m3u8": "application/vnd.apple.mpegurl"
-    case "m4s", "cmfv", "cmfa": "video/iso.segment"
-    case "mp4", "m4v": "video/mp4"
-    case "m4a": "audio/mp4"
-    case "vtt", "webvtt": "text/vtt; charset=utf-8"
-    case "jpg", "jpeg": "image/jpeg"
-    case "webp": "image/webp"
-    case "html": "text/html; charset=utf-8"
-    case "json": "application/json"
-    default: "application/octet-stream"
-    }
-  }
+  static func contentType(_ type: String) -> String { contentTypes[type] ?? "application/octet-stream" }
+
+  fileprivate static let contentTypes = [
+    "mpd": "application/dash+xml", "m3u8": "application/vnd.apple.mpegurl",
+    "m4s": "video/iso.segment", "cmfv": "video/iso.segment", "cmfa": "video/iso.segment",
+    "mp4": "video/mp4", "m4v": "video/mp4", "m4a": "audio/mp4",
+    "vtt": "text/vtt; charset=utf-8", "webvtt": "text/vtt; charset=utf-8",
+    "jpg": "image/jpeg", "jpeg": "image/jpeg", "webp": "image/webp",
+    "html": "text/html; charset=utf-8", "json": "application/json",
+  ]
+}
+
+extension RouteBody {
+  /// A published file, or ranges of it.
+  public static let mediaFile = file(
+    Set(Representation.contentTypes.values.map { String($0.prefix { $0 != ";" }) }).sorted()
+      + ["application/octet-stream", "multipart/byteranges"])
 }

@@ -26,7 +26,7 @@ extension FleetService {
         summary:
           "Returns a content steering manifest for HLS and DASH. It orders the edges that the query parameter edges"
           + " lists, drops those that are down or draining, and ends with the origin.",
-        answers: [(200, "The steering manifest, as JSON.")], result: .binary
+        answers: [(200, "The steering manifest, as JSON.")], result: .file(["application/json"])
       ) { request in
         let list = request.head.target.parameter(Pathway.parameter) ?? ""
         let edges = self.edges(listedIn: list)

@@ -21,6 +21,7 @@ private struct DownloadRenewal: APIObject {
 }
 
 private struct DownloadAnswer: APIObject {
+  static let schemaName = "DownloadManifest"
   static var blank: Self { Self() }
   var manifest = Manifest()
   var id = UUID.blank

@@ -40,6 +40,7 @@ private struct Heartbeat: APIObject {
 }
 
 private struct HeartbeatAnswer: APIObject {
+  static let schemaName = "HeartbeatResponse"
   static var blank: Self { Self() }
   var renewal = StreamRenewal.blank
   var positionProblem: JSON?
@@ -47,8 +48,8 @@ private struct HeartbeatAnswer: APIObject {
 
   mutating func list(_ field: inout APIFields) {
     renewal.list(&field)
-    field("position_problem", &positionProblem, "Why the position was not saved.")
-    field("events_problem", &eventsProblem, "Why the events were not saved.")
+    field("position_problem", &positionProblem, "Why the position was not saved.", kind: Problem.kind)
+    field("events_problem", &eventsProblem, "Why the events were not saved.", kind: Problem.kind)
   }
 }
 

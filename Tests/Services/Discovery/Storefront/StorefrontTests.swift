@@ -45,7 +45,7 @@ private final class Location {
       _ in []
     }
     let documents = ["/", "/title/{video_id}"].map { [service] path in
-      Route(.get, path, access: .open, operation: path, summary: "", answers: [(200, "")], result: .binary) {
+      Route(.get, path, access: .open, operation: path, summary: "", answers: [(200, "")], result: .html) {
         WebResponse(page: await service.page(for: $0).map { $0.head + $0.body } ?? "the app")
       }
     }

@@ -110,17 +110,28 @@ struct APIObjectTests {
       .put, "/sample", access: .open, operation: "sample", summary: "", body: .request(Sample.self),
       answers: [(200, "")], result: .response(Sample.self)
     ) { WebResponse(try Sample(request: $0.json)) }
-    let operation = try #require(RouteTable([route]).openAPI(version: "1")["paths"]?["/sample"]?["put"])
-    let request = try #require(operation["requestBody"]?["content"]?["application/json"]?["schema"])
+    let document = RouteTable([route]).openAPI(version: "1")
+    let operation = try #require(document["paths"]?["/sample"]?["put"])
+    func schema(_ name: String, at reference: JSON?) throws -> JSON {
+      #expect(reference?["$ref"]?.string == "#/components/schemas/" + name)
+      return try #require(document["components"]?["schemas"]?[name])
+    }
+    let request = try schema("SampleRequest", at: operation["requestBody"]?["content"]?["application/json"]?["schema"])
     #expect(request["properties"]?["id"] == nil)
-    let response = try #require(operation["responses"]?["200"]?["content"]?["application/json"]?["schema"])
+    let response = try schema("Sample", at: operation["responses"]?["200"]?["content"]?["application/json"]?["schema"])
     #expect(response["required"] == .array(["name", "failure"]))
     let properties = try #require(response["properties"])
     #expect(properties["id"]?.text == #"{"type":"string","format":"uuid"}"#)
     #expect(properties["name"]?.text == #"{"type":"string","description":"Its name."}"#)
     #expect(properties["size"]?.text == #"{"type":"integer","format":"int64"}"#)
     #expect(properties["failure"]?.text == #"{"type":["string","null"]}"#)
-    #expect(properties["colour"]?["enum"] == .array(["red", "green"]))
-    #expect(properties["parts"]?["items"]?["required"] == .array(["from", "to"]))
+    #expect(try schema("Colour", at: properties["colour"])["enum"] == .array(["red", "green"]))
+    #expect(try schema("Part", at: properties["parts"]?["items"])["required"] == .array(["from", "to"]))
+    #expect(properties["shares"]?.text == #"{"type":"object","additionalProperties":{"type":"number"}}"#)
+  }
+
+  @Test func namesListsAfterTheirItems() {
+    #expect(APIList<Part>.schemaName == "PartList")
+    #expect(APIPage<Part>.schemaName == "PartPage")
   }
 }

@@ -61,6 +61,15 @@ private func declare<Input, Output>(_ method: HTTPMethod, _ pattern: String, sta
     for status in ["201", "400", "401", "503"] { #expect(entry?["responses"]?[status] != nil) }
   }
 
+  @Test func theStandardAnswersAreProblemsWhateverTheRouteFailsWith() {
+    let route = Route(
+      .get, "/notes/{name}", access: .open, operation: "note", summary: "", answers: [(404, "")], failure: .html
+    ) { _ in WebResponse(404) }
+    let responses = RouteTable([route]).openAPI(version: "1")["paths"]?["/notes/{name}"]?["get"]?["responses"]
+    #expect(responses?["404"]?["content"]?["text/html"] != nil)
+    for status in ["400", "503"] { #expect(responses?[status]?["content"]?[Problem.contentType] != nil) }
+  }
+
   @Test(arguments: ["a b", "a?b=c#d", "50%", "a,b", "zoë+1@example.org"])
   func aParameterArrivesAsItWasGiven(name: String) throws {
     let answer = try ask(echo, add.declaration.path([name]), #"{"text": "b"}"#)

@@ -17,12 +17,12 @@ struct CancellationPage {
     return [
       Route(
         .get, "/cancel/{code}", access: .open, operation: "cancellationPage",
-        summary: "Returns the page of an emailed cancellation link.", answers: answers, result: .binary
+        summary: "Returns the page of an emailed cancellation link.", answers: answers, result: .html
       ) { try await page($0, cancels: false) },
       Route(
         .post, "/cancel/{code}", access: .open, operation: "cancelByLink",
         summary: "Cancels the subscription at the end of its period.", body: .binary,
-        answers: answers + [(409, "A payment is in progress.")], result: .binary
+        answers: answers + [(409, "A payment is in progress.")], result: .html
       ) { try await page($0, cancels: true) },
     ]
   }

@@ -106,6 +106,7 @@ struct CardSetupPage: APIObject {
 }
 
 struct ListedDocument: APIListItem {
+  static let schemaName = "BillingDocument"
   static var blank: Self { Self() }
   static let listName = "documents"
   var number = ""

@@ -6,6 +6,7 @@ import Web
 
 struct Overview: APIObject {
   struct Offer: APIObject {
+    static let schemaName = "PlanOffer"
     static var blank: Self { Self() }
     var terms = PlanTerms()
     var isRetired = false
@@ -45,6 +46,7 @@ struct Overview: APIObject {
   }
 
   struct Discount: APIObject {
+    static let schemaName = "BillingDiscount"
     static var blank: Self { Self() }
     var percent = 0
     var months = 0
@@ -56,6 +58,7 @@ struct Overview: APIObject {
   }
 
   struct ShownCard: APIObject {
+    static let schemaName = "PaymentCard"
     static var blank: Self { Self() }
     var kind = Card.Kind.card
     var brand = ""
@@ -73,6 +76,7 @@ struct Overview: APIObject {
   }
 
   struct LastPayment: APIObject {
+    static let schemaName = "LastPayment"
     static var blank: Self { Self() }
     var payment = Payment()
     var isRenewal = false
@@ -86,6 +90,7 @@ struct Overview: APIObject {
     }
   }
 
+  static let schemaName = "BillingOverview"
   static var blank: Self { Self() }
   var state = "none"
   var plan: Plan?

@@ -32,7 +32,7 @@ struct ReceiptRoutes {
         .get, "/receipts/{code}/{format}", access: .open, operation: "receipt",
         summary: "Returns an invoice or credit note. The format is html or pdf.",
         answers: [(200, "The document."), (404, "The URL is invalid or has expired.")],
-        result: .binary,
+        result: .file(["text/html", "application/pdf"]),
         handler: receipt),
     ]
   }

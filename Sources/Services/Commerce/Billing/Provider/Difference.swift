@@ -8,6 +8,8 @@ import Web
 
 public struct Difference: APIObject {
   public enum Kind: String, APIValue, CaseIterable, Sendable {
+    public static let schemaName = "BillingDifferenceKind"
+
     case unmatched, credited, country
     case ledgerBehind = "ledger_behind"
     case failedRefund = "failed_refund"
@@ -25,6 +27,7 @@ public struct Difference: APIObject {
     }
   }
 
+  public static let schemaName = "BillingDifference"
   public static var blank: Self { Self() }
   public var id = ""
   public var kind = Kind.unmatched

@@ -155,6 +155,7 @@ public struct PriceBookVersions: APIObject {
 }
 
 struct SubscriptionImportRequest: APIObject {
+  static let schemaName = "SubscriptionImport"
   static var blank: Self { Self() }
   var imported = ImportedSubscription()
   private var plan = ""
@@ -174,6 +175,7 @@ struct SubscriptionImportRequest: APIObject {
 
 /// The outline of a price book. `PriceBook.Version` reads it.
 public struct PriceBookRequest: APIObject {
+  public static let schemaName = "PriceBook"
   public static var blank: Self { Self() }
   public var from = ""
   var plans: [JSON]?

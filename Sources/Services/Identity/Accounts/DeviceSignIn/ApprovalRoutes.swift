@@ -3,6 +3,7 @@
 import Web
 
 private struct AskingDevice: APIObject {
+  static let schemaName = "DeviceCode"
   static var blank: Self { Self() }
   var userCode = ""
   var name = ""
@@ -18,6 +19,7 @@ private struct AskingDevice: APIObject {
 }
 
 private struct Decision: APIObject {
+  static let schemaName = "DeviceCodeDecision"
   static var blank: Self { Self() }
   var isApproved = false
 

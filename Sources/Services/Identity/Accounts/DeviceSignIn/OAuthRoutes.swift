@@ -74,7 +74,8 @@ struct OAuthRoutes {
         handler: withOAuthErrors { request in
           let code = try await signIn.begin(request.form(AuthorizationForm.self).device, from: request.place)
           return WebResponse(DeviceAuthorization(code, origin: request.arrival.origin))
-        }),
+        }
+      ).forViewers(),
       Route(
         .post, "/api/v1/oauth/token", access: .open, priority: .streaming, operation: "oauthToken",
         summary: "Exchanges an approved device code, or a refresh token, for tokens.", body: .form(of: TokenForm.self),
@@ -86,7 +87,8 @@ struct OAuthRoutes {
           var response = WebResponse(try await tokens(for: request))
           response.head.add("Pragma", "no-cache")
           return response
-        }),
+        }
+      ).forViewers(),
     ]
   }
 

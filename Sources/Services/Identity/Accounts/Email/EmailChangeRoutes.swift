@@ -105,7 +105,7 @@ struct EmailChangeRoutes {
         }
         guard try await changes.apply(change) else { throw Self.taken }
         return WebResponse(204)
-      },
+      }.forViewers(),
       Route(
         .put, Self.path + "/refusal", access: .open, operation: "refuseEmailChange",
         summary: "Cancels support's change of an email address, with the code that was sent to the old one.",
@@ -114,7 +114,7 @@ struct EmailChangeRoutes {
       ) { request in
         guard try await changes.cancel(change(request, .announceChange)) else { throw AccountFailure.badCode }
         return WebResponse(204)
-      },
+      }.forViewers(),
     ]
   }
 

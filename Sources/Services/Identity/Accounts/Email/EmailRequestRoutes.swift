@@ -24,12 +24,12 @@ struct EmailRequestRoutes {
         .post, "/api/v1/password/letters", access: .open, operation: "forgotPassword",
         summary: "Sends a password reset email.", body: .request(EmailRequest.self),
         answers: [(204, "An email is sent if the address has an account."), noEmail]
-      ) { try await send(.password, to: EmailRequest(request: $0.json).email) },
+      ) { try await send(.password, to: EmailRequest(request: $0.json).email) }.forViewers(),
       Route(
         .post, "/api/v1/cancellation-links", access: .open, operation: "sendCancellationLink",
         summary: "Emails a link that cancels the subscription without a password.", body: .request(EmailRequest.self),
         answers: [(204, "An email is sent if the address has an account with a subscription."), noEmail]
-      ) { try await send(.cancellation, to: EmailRequest(request: $0.json).email) },
+      ) { try await send(.cancellation, to: EmailRequest(request: $0.json).email) }.forViewers(),
       Route(
         .post, "/api/v1/account/confirmation-emails", access: .account, operation: "resendConfirmation",
         summary: "Sends the email that confirms the account's email address again.",

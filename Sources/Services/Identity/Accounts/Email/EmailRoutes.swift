@@ -61,7 +61,7 @@ struct EmailRoutes {
         // The code is used up, so a failure here must not fail the reset.
         try? await confirm(userID)
         return WebResponse(204)
-      },
+      }.forViewers(),
       Route(
         .put, "/api/v1/account/address", access: .open, operation: "confirmAddress",
         summary: "Confirms the account's email address with the code from the confirmation email.",
@@ -73,7 +73,7 @@ struct EmailRoutes {
         guard state.lastChangeID == nil || state.mark(.address) == mark else { throw AccountFailure.badCode }
         try await confirm(userID)
         return WebResponse(204)
-      },
+      }.forViewers(),
     ]
   }
 }

@@ -66,7 +66,7 @@ public final class CDNService: Service {
         (404, "No such segment."),
         (412, "If-Match does not match the segment."), (416, "The range is outside the segment."),
         (503, "No intact copy of the track is reachable."),
-      ], result: .binary
+      ], result: .mediaFile
     ) { request in try await DeliveryService.preferringAnotherNode(request) { try await self.serve(request) } }
   }
 
@@ -97,7 +97,7 @@ public final class CDNService: Service {
     Route(
       .get, Pathway.cdnSteeringPath, access: .open, priority: .streaming, operation: "cdnSteering",
       summary: "Returns a content steering manifest for HLS. It has the CDN before the origin while the CDN works.",
-      answers: [(200, "The steering manifest, as JSON.")], result: .binary
+      answers: [(200, "The steering manifest, as JSON.")], result: .file(["application/json"])
     ) { _ in
       let ids = self.health.isUsable ? [Pathway.cdnID, Pathway.originID] : [Pathway.originID, Pathway.cdnID]
       return WebResponse(json: Pathway.steering(priority: ids, seconds: Self.steeringSeconds))
