@@ -15,6 +15,12 @@ METHODS = ("get", "put", "post", "delete", "patch")
 HOURS = 3600
 
 
+def resolved(schema, document):
+    """The named schema that a schema refers to, alone or as an alternative to null; otherwise the schema itself."""
+    reference = schema.get("anyOf", [schema])[0].get("$ref")
+    return document["components"]["schemas"][reference.split("/")[-1]] if reference else schema
+
+
 class Victim:
     """An account with all that it can have; the ids by the names that routes and bodies give them."""
 
@@ -42,16 +48,17 @@ class Victim:
         expect(status == 200, f"her data: {status} {data}")
         return {name: value for name, value in data.items() if name != "playback_decisions"}
 
-    def sample(self, schema, name=""):
+    def sample(self, schema, document, name=""):
         """A value that a schema admits, hers where it is an id."""
         if name in self.ids:
             return self.ids[name]
+        schema = resolved(schema, document)
         if "enum" in schema:
             return schema["enum"][0]
         kind = schema.get("type")
         kind = kind[0] if isinstance(kind, list) else kind
         if kind == "object":
-            return {key: self.sample(value, key) for key, value in schema.get("properties", {}).items()}
+            return {key: self.sample(value, document, key) for key, value in schema.get("properties", {}).items()}
         return {"integer": 1, "boolean": True, "array": []}.get(kind, "text")
 
 
@@ -67,8 +74,10 @@ def routes(document, victim):
             content = (operation or {}).get("requestBody", {}).get("content", {})
             schema = content.get("application/json", {}).get("schema")
             wanted = [one for one in (operation or {}).get("parameters", []) if one["in"] == "query" and one["required"]]
-            query = "&".join(f"{one['name']}={victim.sample(one['schema'], one['name'])}" for one in wanted)
-            yield method.upper(), f"{path}?{query}" if query else path, schema and victim.sample(schema), operation and bool(operation.get("security"))
+            query = "&".join(f"{one['name']}={victim.sample(one['schema'], document, one['name'])}" for one in wanted)
+            body = schema and victim.sample(schema, document)
+            needs_token = operation and bool(operation.get("security"))
+            yield method.upper(), f"{path}?{query}" if query else path, body, needs_token
 
 
 def test_nobody_gets_at_what_is_another_accounts(directory):

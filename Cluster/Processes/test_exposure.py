@@ -31,7 +31,7 @@ PAGE_SUMMARIES = ("Returns a page of the web app.", "Returns the web app's")
 # The paths of each row of the threat model's "Routes that need no token", by words of that row.
 PUBLIC = {
     "pages and files": r"/|/(assets|desk|console|support|player|service-worker\.js|manifest\.webmanifest)(/.*)?",
-    "`/health`": r"/(health|live|ready|quorum|(api/v1/)?openapi\.json|api/v1/(cdn-)?steering)",
+    "`/health`": r"/(health|live|ready|quorum|(api/v1/)?openapi(-viewer)?\.json|api/v1/(cdn-)?steering)",
     "Artwork": r"/api/v1/titles/\{video_id\}/(poster|artwork/.*)|/api/v1/brand|/brand/.*|/legal/.*",
     "`/robots.txt`": r"/robots\.txt|/sitemap\.xml|/api/v1/storefront/(variant|titles/.*/trailer)",
     "Sign-up": r"/api/v1/(accounts|password/letters|cancellation-links|browser/accounts)",
