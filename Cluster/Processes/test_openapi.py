@@ -1,25 +1,33 @@
-"""Stock tools work from the OpenAPI document: a generated client plays a title, and generated requests (schemathesis)
-get only the responses that it describes."""
+"""Stock tools work from the OpenAPI document: a generated client calls every operation of a viewer, and generated
+requests (schemathesis) get only the responses that it describes."""
 
 import base64
+import copy
 import json
 import re
 import subprocess
 import sys
-import time
+from functools import partial
 from importlib import import_module
 
 import billing
 import harness
 import pytest
-from cluster import TOOLS, address, load_schemas, request, wait_until
+from cluster import ROOT, TOOLS, address, load_schemas, request
+from test_access_matrix import resolved
 from test_accounts import PASSWORD, ask, sign_up
-from titles import Title, beeps, ffmpeg, flashes
+from titles import USER, Title, beeps, ffmpeg, flashes
+from viewer_app import Operations, ViewerApp
 from viewers import signed
 
-ENVIRONMENT = TOOLS / "schemathesis"
+SCHEMATHESIS = TOOLS / "schemathesis/bin/schemathesis"
+GENERATOR = TOOLS / "generator"
+# It prints these for any OpenAPI 3.1 document, even one whose only schema is an object with one string.
+GENERATOR_NOTICES = ("OpenAPI 3.1 support is still in beta", "Failed to get the schema name: null")
 ORIGIN = f"http://{address(1)}:8080"
 DOCUMENT = f"{ORIGIN}/api/v1/openapi.json"
+VIEWER_DOCUMENT = f"{ORIGIN}/api/v1/openapi-viewer.json"
+MAX_VIEWER_MODELS = 150
 CASES_OF_ROUTE = 60
 MIN_CASES = 2000
 CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
@@ -30,6 +38,7 @@ def cluster(directory):
     """One node with the title `film`."""
     ffmpeg(*flashes(2), *beeps(2), directory / "film.mp4")
     configuration = billing.CONFIGURATION + "limits: {http_requests_per_s: 10000}\n"
+    configuration += f"mail: {{url: 'file:{directory}', from: tv@example.org, site: '{ORIGIN}'}}\n"
     with harness.running_cluster(directory, 1, configuration) as running:
         load_schemas()
         Title(running, directory / "film.mp4", "film", title="Night Train", profile="fixed_ladder").ended("published")
@@ -43,39 +52,83 @@ def subscribe(token):
 
 
 def run(program, *words, directory):
-    command = [ENVIRONMENT / "bin" / program, *map(str, words)]
-    done = subprocess.run(command, cwd=directory, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+    done = subprocess.run(
+        [program, *map(str, words)], cwd=directory, capture_output=True, text=True, stdin=subprocess.DEVNULL
+    )
     assert done.returncode == 0, (done.stdout + done.stderr)[-12_000:]
     return done.stdout
 
 
-def test_a_generated_client_signs_up_searches_and_plays(cluster, directory):
-    configuration = {"post_hooks": [], "content_type_overrides": {"*/*": "application/octet-stream"}}
-    (directory / "generator.json").write_text(json.dumps(configuration))
-    options = ["--meta", "none", "--config", "generator.json", "--fail-on-warning"]
-    run("openapi-python-client", "generate", "--url", DOCUMENT, *options, directory=directory)
-    sys.path += [str(directory), *map(str, ENVIRONMENT.glob("lib/*/site-packages"))]
-    package = import_module("marquee_client")
-    models = import_module("marquee_client.models")
-    client = package.Client(ORIGIN)
+def generate_client(directory):
+    """Runs the manual's command, and imports the client."""
+    manual = (ROOT / "Cluster/docs/http-api.md").read_text().replace("\\\n", "")
+    (command,) = re.findall(r"(?m)^openapi-generator-cli (.*)", manual)
+    words = command.replace("http://127.0.0.1:8080", ORIGIN).split()
+    output = run(GENERATOR / "bin/openapi-generator-cli", *words, directory=directory)
+    warnings = [line for line in output.splitlines() if re.search(r"\b(WARN|ERROR)\b", line)]
+    assert [line for line in warnings if not any(notice in line for notice in GENERATOR_NOTICES)] == []
+    sys.path += [str(directory / "client"), *map(str, GENERATOR.glob("lib/*/site-packages"))]
+    return import_module("marquee_client")
 
-    def call(operation, **arguments):
-        response = import_module(f"marquee_client.api.default.{operation}").sync_detailed(client=client, **arguments)
-        assert response.status_code < 300, response.content
-        return response.parsed
 
-    session = call("sign_up", body=models.SignUpBody(email="ada@example.org", password=PASSWORD, country="GB"))
-    subscribe(session.access_token)
-    client = package.AuthenticatedClient(ORIGIN, token=session.access_token)
-    profile = call("profiles").profiles[0].profile_id
-    found = wait_until(lambda: call("search_titles", profile_id=profile, q="night").titles, 30, "the title is found")
-    stream = {"profile_id": profile, "video_id": found[0].video_id}
-    device = models.PlaybackManifestBodyDevice.from_dict({"type": "web"})
-    manifest = call("playback_manifest", body=models.PlaybackManifestBody(**stream, device=device))
-    frames = ffmpeg("-i", manifest.manifests.hls, "-map", "0:v:0", "-f", "framecrc", "-")[0]
-    assert frames.count(b"\n0,") == 50
-    heartbeat = models.PlaybackHeartbeatBody(**stream, playback_session_id=manifest.playback_session_id)
-    assert call("playback_heartbeat", body=heartbeat).held_until_ms > time.time() * 1000
+def operate(cluster, *words):
+    return cluster.marquee(*words, "--node", address(1), "--secret-file", cluster.directory / "token-secret")
+
+
+def fill_catalogue(cluster, clip):
+    def put(path, body):
+        status, _, text = request("PUT", f"{ORIGIN}/api/v1/catalog/{path}", body, token=cluster.token(USER, "content"))
+        assert status < 300, text
+
+    episode = {"season_number": 1, "episode_number": 1, "episode_id": "pilot", "title": "Pilot"}
+    put("series", {"title": "Harbour", "type": "series", "state": "live", "episodes": [episode]})
+    put("teaser", {"title": "Teaser", "state": "draft"})
+    put(
+        "film/artwork/poster",
+        ffmpeg("-f", "lavfi", "-i", "color=teal:s=640x360", "-frames:v", 1, "-f", "mjpeg", "-")[0],
+    )
+    for name in ("pilot", "teaser"):
+        Title(cluster, clip, name, profile="fixed_ladder").ended("published")
+    operate(cluster, "title", "edit", "film", "--rating", "PG", "--cast", "Ann Lee,Bo Chen", "--trailer", "teaser")
+    operate(cluster, "storefront", "on", "--default-country", "GB")
+
+
+def test_a_generated_client_calls_every_operation_of_a_viewer(cluster, directory):
+    fill_catalogue(cluster, directory / "film.mp4")
+    api = Operations(generate_client(directory), ORIGIN)
+    assert len(list((directory / "client/marquee_client/models").glob("[a-z]*.py"))) < MAX_VIEWER_MODELS
+
+    app = ViewerApp(api, partial(operate, cluster), directory)
+    app.subscribe()
+    app.browse()
+    app.keep_lists()
+    app.play()
+    app.download()
+    app.manage_profiles()
+    app.manage_devices()
+    app.manage_subscription()
+    app.manage_account()
+    app.join_and_leave()
+
+    paths = json.loads(request("GET", VIEWER_DOCUMENT)[2])["paths"]
+    names = {operation["operationId"].lower() for operations in paths.values() for operation in operations.values()}
+    assert {name.replace("_", "") for name in api.succeeded} == names
+
+
+def test_no_two_schemas_share_a_name(cluster):
+    """The unit tests lack the node's own routes. A schema whose name is taken stays inline, with a `title`."""
+
+    def find_inline(part):
+        if isinstance(part, dict):
+            yield from ([part["title"]] if "type" in part and isinstance(part.get("title"), str) else [])
+            part = list(part.values())
+        for inner in part if isinstance(part, list) else []:
+            yield from find_inline(inner)
+
+    for url in (DOCUMENT, f"http://{address(1)}:10000/openapi.json"):
+        text = request("GET", url)[2]
+        assert list(find_inline(json.loads(text))) == []
+        assert b"*/*" not in text
 
 
 def check_operations(directory, token, wanted, known_ids):
@@ -87,6 +140,9 @@ def check_operations(directory, token, wanted, known_ids):
         for operation in filter(wanted, operations.values()):
             included += ["--include-operation-id", operation["operationId"]]
             body = operation.get("requestBody", {}).get("content", {}).get("application/json", {})
+            if "schema" in body:
+                # A copy, since other operations share the named schema.
+                body["schema"] = copy.deepcopy(resolved(body["schema"], document))
             fields = body.get("schema", {}).get("properties", {})
             places = [(fields, name, name) for name in fields]
             places += [(parameter, "schema", parameter["name"]) for parameter in operation.get("parameters", [])]
@@ -96,7 +152,7 @@ def check_operations(directory, token, wanted, known_ids):
     (directory / "openapi.json").write_text(json.dumps(document))
     options = ["--checks", CHECKS, "--max-examples", CASES_OF_ROUTE, "--continue-on-failure", "--no-color", "--seed", 1]
     target = ["openapi.json", "--url", ORIGIN, "-H", f"Authorization: Bearer {token}", *included]
-    output = run("schemathesis", "run", *target, *options, "--phases", "coverage,fuzzing", directory=directory)
+    output = run(SCHEMATHESIS, "run", *target, *options, "--phases", "coverage,fuzzing", directory=directory)
     count = int(re.search(r"(\d+) generated", output)[1])
     print(f"{count:,} requests")
     return count
