@@ -8,7 +8,7 @@ public enum NodeOperations {
   public static let metrics = Operation<NoContent, NoContent>(
     .get, "/metrics", access: .scope("metrics"), listener: .admin, name: "metrics",
     summary: "Returns the metrics in the Prometheus text format. The scope operations includes the scope metrics.",
-    answers: [(200, "Metrics.")], result: .binary)
+    answers: [(200, "Metrics.")], result: .file(["text/plain"]))
   public static let upgradeSchema = Operation<NoContent, SchemaChanges>(
     .post, "/schema", access: .operations, listener: .admin, name: "upgradeSchema",
     summary: "Creates the services' keyspace and tables, or upgrades those of an older release.",

@@ -23,7 +23,7 @@ enum NodeRoutes {
   static func api(_ services: [any Service], more: [Route] = [], version: String, trouble: @escaping () -> Trouble?)
     -> RouteTable
   {
-    var table = RouteTable(services.flatMap(\.routes).filter { $0.listener == .api } + more)
+    var table = RouteTable(services.flatMap(\.taggedRoutes).filter { $0.listener == .api } + more)
     table.add(health(NodeOperations.health, trouble))
     table.addDocument(version: version)
     return table
@@ -49,7 +49,7 @@ enum NodeRoutes {
         WebResponse(200, contentType: "text/plain; version=0.0.4; charset=utf-8", bytes: [UInt8](metrics().utf8))
       },
     ])
-    for route in services.flatMap(\.routes) where route.listener == .admin { table.add(route) }
+    for route in services.flatMap(\.taggedRoutes) where route.listener == .admin { table.add(route) }
     return table
   }
 

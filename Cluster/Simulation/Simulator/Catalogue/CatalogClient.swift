@@ -39,15 +39,26 @@ final class CatalogClient {
   var uncovered: [String] { operations.filter { $1.namesTitles && !asked.contains($0) }.keys.sorted() }
 
   func readRoutes() throws {
-    for path in try send(request(.get, "/api/v1/openapi.json")).json["paths"]?.members ?? [] {
+    let document = try send(request(.get, "/api/v1/openapi.json")).json
+    for path in document["paths"]?.members ?? [] {
       for route in path.value.members ?? [] {
         guard let method = Self.methods[route.key], let id = route.value["operationId"]?.string else { continue }
         let scopes = route.value["security"]?[0]?.members?.first?.value.array ?? []
-        let text = path.key + route.value.text
+        let text = path.key + Self.text(of: route.value, in: document)
         let namesTitles = scopes.isEmpty && Self.titleWords.contains { text.contains($0) }
         operations[id] = Operation(method: method, path: path.key, namesTitles: namesTitles)
       }
     }
+  }
+
+  /// The keys and strings of a part of the OpenAPI document, and of the schemas that it refers to.
+  private static func text(of part: JSON, in document: JSON) -> String {
+    if let name = part["$ref"]?.string?.split(separator: "/").last {
+      let schema = document["components"]?["schemas"]?[String(name)] ?? .null
+      return text(of: schema, in: document) + " " + (part["description"]?.string ?? "")
+    }
+    let inner = part.members?.flatMap { [.string($0.key), $0.value] } ?? part.array
+    return inner?.map { text(of: $0, in: document) }.joined(separator: " ") ?? part.string ?? ""
   }
 
   func token(of subject: String, scopes: [String] = []) -> String {
