@@ -1,10 +1,11 @@
 // One node's storage: mutations in, one LevelDB write a tick, reads that merge versions.
 //
-// The shape (Cluster/docs/design.md, "How a node runs", "Durability"): `apply` only appends to the pending batch;
-// the tick's end commits it with one write and settles its ticket. LevelDB is called on the loop's thread, so before
-// a write that would wait the commit is put off and new work is refused (`admission`). Syncing happens beside the
-// loop: `periodic` settles a ticket once the log has it and asks for a sync at most every 100 ms; `group` settles it
-// once it is synced, one sync for all that came meanwhile. `afterSync` and `afterLogged` override that.
+// The shape (Cluster/docs/design.md, "How a node runs"; design/storage.md, "Durability"): `apply` only appends to the
+// pending batch; the tick's end commits it with one write and settles its ticket. LevelDB is called on the loop's
+// thread, so before a write that would wait the commit is put off and new work is refused (`admission`). Syncing
+// happens beside the loop: `periodic` settles a ticket once the log has it and asks for a sync at most every 100 ms;
+// `group` settles it once it is synced, one sync for all that came meanwhile. `afterSync` and `afterLogged` override
+// that.
 //
 // A failed append leaves the log's end unknown to LevelDB: everything is refused until the database was reopened,
 // which happens by itself; reads go on meanwhile.

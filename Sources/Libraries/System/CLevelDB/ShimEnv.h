@@ -1,7 +1,7 @@
 // LevelDB's environment: logs that are appended at once and synced beside the writers, tables read by
 // pread, background work on LevelDB's own thread or, on a simulated disk, queued until the call is over.
 //
-// What it must get right (Cluster/docs/design.md, "Durability"):
+// What it must get right (Cluster/docs/design/storage.md, "Durability"):
 // - LevelDB drops an old log unsynced when it switches to a new one: its descriptor stays here until its
 //   bytes are synced, or until the log is removed, which happens after its table and manifest were synced.
 // - A created file's directory is synced before anything that depends on its name.

@@ -1,5 +1,5 @@
-// The rights of titles. They are strong data (Cluster/docs/design.md, "Strong and available data"): each answer is read
-// from a quorum, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
+// The rights of titles. They are strong data (Cluster/docs/design/services.md, "Strong and available data"): each
+// answer is read from a quorum, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
 
 import Base
 import Sessions

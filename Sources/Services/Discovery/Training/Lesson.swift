@@ -5,7 +5,7 @@ import Recommend
 
 struct Lesson: Sendable {
   /// A node has its store to run: half the titles in the inverse take a quarter of the time and memory, and lose
-  /// little (Cluster/docs/performance.md, "Recommendations").
+  /// little (Cluster/docs/design/services.md, "Home page and recommendations").
   private static let coreTitles = 4096
   /// One profile in so many has every fifth of its viewings held back, and no more than `maxTested`.
   private static let testedOneIn = 10

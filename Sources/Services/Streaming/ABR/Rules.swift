@@ -25,7 +25,7 @@ public struct Situation: Equatable, Sendable {
 
 /// The raw values are the command line's.
 public enum Rule: String, CaseIterable, Sendable {
-  /// A share of the mean bandwidth, by how full the buffer is (Cluster/docs/design.md, "The player").
+  /// A share of the mean bandwidth, by how full the buffer is (Cluster/docs/design/video.md, "The player").
   case reference
   /// By the buffer alone (Spiteri et al., INFOCOM 2016), with the parameters that dash.js derives.
   case bola

@@ -1,7 +1,7 @@
 // Assembles the parts that start streams and downloads, and that remember where viewers stopped.
 //
-// All but the plan, the licence and the count of streams is available data (Cluster/docs/design.md, "Strong and
-// available data"): it answers as long as one replica does (see `AvailableSession`).
+// All but the plan, the licence and the count of streams is available data (Cluster/docs/design/services.md, "Strong
+// and available data"): it answers as long as one replica does (see `AvailableSession`).
 
 import Base
 import Media

@@ -1,5 +1,5 @@
 // The session of services that must always answer: viewing history, bookmarks, profiles, the catalog, encode jobs (see
-// Cluster/docs/design.md, "Strong and available data").
+// Cluster/docs/design/services.md, "Strong and available data").
 //
 // A statement is tried at LOCAL_QUORUM, so that what one node wrote the next one sees at once. Where a quorum is not to
 // be had it is tried at ONE: an older answer is better than none, and what one replica keeps reaches the others

@@ -1,6 +1,6 @@
-// The session of what must never be wrong: accounts, payments, licences, streams (Cluster/docs/design.md, "Strong
-// and available data"). It reads serially and changes only where a condition holds, so all of it has one order. Without
-// a quorum it refuses.
+// The session of what must never be wrong: accounts, payments, licences, streams (Cluster/docs/design/services.md,
+// "Strong and available data"). It reads serially and changes only where a condition holds, so all of it has one order.
+// Without a quorum it refuses.
 
 import Access
 import Base

@@ -1,4 +1,5 @@
-// What repair has established about each token range of one table (Cluster/docs/design.md, "Repair and purging").
+// What repair has established about each token range of one table (Cluster/docs/design/replication.md, "Repair and
+// purging").
 
 import Base
 
