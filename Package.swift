@@ -111,7 +111,9 @@ let modules: [Module] = [
     "Sources/Ground/Loop", imports: ["Base", "CCrash", "CCurl", "COpenSSL", "CUV", "World"],
     system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "Crypto", "ICU", "Ring"]),
+  Module(
+    "Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "Crypto", "ICU", "Ring"],
+    system: ["Synchronization"]),
   Module(
     "Sources/Store/Storage", imports: ["Base", "CLevelDB", "CVectors", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
