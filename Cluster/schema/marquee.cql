@@ -22,8 +22,8 @@ CREATE TABLE IF NOT EXISTS profiles (user_id UUID, profile_id UUID, name TEXT, a
 CREATE TABLE IF NOT EXISTS profile_locks (user_id UUID, profile_id UUID, lock_id UUID, pin TEXT, PRIMARY KEY
   (user_id, profile_id));
 
--- Emails that wait to be sent. A negative hour is one of the eight shards of a priority. Below feature level 4, it is
--- the hour since 1970. The recipient's address is stored only with the account.
+-- Emails that wait to be sent. hour is negative, and names one of the eight shards of a priority. The recipient's
+-- address is stored only with the account.
 CREATE TABLE IF NOT EXISTS letters (hour INT, id TIMEUUID, user_id UUID, kind TEXT, tries INT, PRIMARY KEY ((hour),
   id)) WITH gc_grace_seconds = 10800;
 
@@ -179,11 +179,6 @@ CREATE TABLE IF NOT EXISTS deleted_titles (video_id TEXT PRIMARY KEY, series_id 
 CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY
   ((video_id, variant), origin));
 
--- Each edge's latest report as JSON, below feature level 4. A period is ten seconds, so that no partition collects many
--- overwrites.
-CREATE TABLE IF NOT EXISTS edge_reports (period BIGINT, name TEXT, at TIMESTAMP, report TEXT, PRIMARY KEY ((period),
-  name)) WITH default_time_to_live = 60;
-
 -- The edges that check in with a node (name is its host ID), and with any node (name is 'fleet'). part is version, ids,
 -- conditions or reports.
 CREATE TABLE IF NOT EXISTS edge_rosters (name TEXT, part TEXT, bytes BLOB, PRIMARY KEY ((name), part));
@@ -256,10 +251,6 @@ CREATE TABLE IF NOT EXISTS chart_versions (scope TEXT, region TEXT, version BIGI
 CREATE TABLE IF NOT EXISTS chart_accounts (region TEXT PRIMARY KEY, version BIGINT, tags FROZEN<MAP<TEXT,
   FROZEN<LIST<BIGINT>>>>) WITH default_time_to_live = 604800;
 
--- Below feature level 4: the partitions of plays or events that have grown since they were counted.
-CREATE TABLE IF NOT EXISTS recounts (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY
-  ((kind, hour), part, writer)) WITH default_time_to_live = 172800;
-
 -- Each number of shards (2 to the power of bits) that playbacks have had, and since which minute. scope is 'all'.
 CREATE TABLE IF NOT EXISTS event_shards (scope TEXT, bits INT, since BIGINT, PRIMARY KEY ((scope), bits, since));
 
@@ -319,3 +310,7 @@ CREATE TABLE IF NOT EXISTS backup_targets (scope TEXT, target TEXT, PRIMARY KEY 
 -- The erasures that a backup target has not been told of yet.
 CREATE TABLE IF NOT EXISTS backup_erasures (target TEXT, id UUID, kind TEXT, erased_at TIMESTAMP, PRIMARY KEY
   ((target), id));
+
+-- The steps that have converted earlier releases' data, in one partition (scope is 'all').
+CREATE TABLE IF NOT EXISTS migration_steps (scope TEXT, step INT, finished_at TIMESTAMP, PRIMARY KEY ((scope),
+  step));
