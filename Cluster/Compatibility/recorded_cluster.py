@@ -31,45 +31,60 @@ def unpack(directory: Path, name: int | str) -> Expected:
     return dict(json.loads((directory / "cluster/expected.json").read_text()))
 
 
-def clock_after_recording(directory: Path, days: int) -> AbstractContextManager[None]:
+def clock_after_recording(directory: Path, days: float) -> AbstractContextManager[None]:
     """Positions, sessions, downloads and paid periods all expire, so today's date must not reach the nodes."""
     recorded = (directory / "cluster/expected.json").stat().st_mtime
     return fake_clock.faked(FAKETIME=f"{round(recorded + days * 86_400 - time.time()):+}")
 
 
+def configure(file: Path, **sections: str) -> None:
+    """Replaces sections of a node's configuration."""
+    # Release 1 wrote this key, which is no longer known.
+    text = re.sub(r"(?m)^loops:.*\n", "", file.read_text())
+    for name, value in sections.items():
+        text = re.sub(rf"(?m)^{name}:.*\n(  .*\n)*", "", text) + f"\n{name}: {value}\n"
+    file.write_text(text)
+
+
+def mail_section(directory: Path) -> str:
+    """Emails go to the folder `mail`."""
+    (directory / "mail").mkdir(exist_ok=True)
+    return f"{{url: 'file:{directory}/mail', from: a@example.org}}"
+
+
+def configure_all(directory: Path, **sections: str) -> None:
+    for file in directory.glob("cluster/node-*/marquee.yaml"):
+        configure(file, mail=mail_section(directory), **sections)
+
+
 @contextmanager
 def opened(
-    directory: Path, recording: int | str, days_later: int | None = 1, **sections: str
+    directory: Path, recording: int | str, days_later: float | None = 1, **sections: str
 ) -> Iterator[tuple[Cluster, Expected]]:
     """The recorded cluster under this release, so many days after it was recorded, or with None on the real clock.
 
     `sections` replace those of the nodes' configuration. Emails go to the folder `mail`.
     """
     expected = unpack(directory, recording)
-    (directory / "mail").mkdir()
-    sections["mail"] = f"{{url: 'file:{directory}/mail', from: a@example.org}}"
-    for file in directory.glob("cluster/node-*/marquee.yaml"):
-        # Release 1 wrote this key, which is no longer known.
-        text = re.sub(r"(?m)^loops:.*\n", "", file.read_text())
-        for name, value in sections.items():
-            text = re.sub(rf"(?m)^{name}:.*\n(  .*\n)*", "", text) + f"\n{name}: {value}\n"
-        file.write_text(text)
+    configure_all(directory, **sections)
     clock = nullcontext() if days_later is None else clock_after_recording(directory, days_later)
     with clock, harness.running_cluster(directory, 3) as cluster:
         yield cluster, expected
 
 
 @contextmanager
-def restored(directory: Path, number: int, configuration: str = "") -> Iterator[tuple[Cluster, Expected]]:
-    """A new cluster into which the recorded backup is restored a day later. Its rows have been checked."""
+def restored(
+    directory: Path, recording: int | str, configuration: str = "", days_later: float = 1
+) -> Iterator[tuple[Cluster, Expected]]:
+    """A new cluster into which the recorded backup is restored. Its rows have been checked."""
     old = directory / "old"
-    expected = unpack(old, number)
+    expected = unpack(old, recording)
     # With the old secret, devices stay signed in.
     (directory / "cluster").mkdir()
     shutil.copy(old / "cluster/token-secret", directory / "cluster")
     # That table names the nodes that hold the media. Playback checks it instead.
     rows = {query: found for query, found in expected["rows"].items() if "marquee.encodes" not in query}
-    with clock_after_recording(old, 1), harness.running_cluster(directory, 3, configuration) as cluster:
+    with clock_after_recording(old, days_later), harness.running_cluster(directory, 3, configuration) as cluster:
         for verb in ("verify", "restore"):
             backups.run(cluster, verb, "--from", old / "backups")
         for query, found in data_formats.read_rows(rows).items():
@@ -103,7 +118,7 @@ def expect_whole(cluster: Cluster, expected: Expected, number: int) -> None:
         found = [row for row in rows if row.get("video_id") != repr("queued")]
         if number == 1 and "marquee.encodes" in query:
             # Format 1 stored a title on two nodes, and the cluster makes the third copy by itself.
-            for row, recorded in zip(found, wanted):
+            for row, recorded in zip(found, wanted, strict=False):
                 expect(set(UUID.findall(recorded["holders"])) <= set(UUID.findall(row["holders"])), f"{row} has moved")
                 row["holders"] = recorded["holders"]
         expect(wanted and found == wanted, f"{query} returned {found}, not {wanted}")
