@@ -18,16 +18,18 @@ extension DataMigration {
     }
   }
 
-  /// Each row goes as soon as it is copied, so a crash can cause at most one email to be sent twice.
+  /// A copy keeps its row's timestamp. If it is sent and deleted before a killed run is repeated, it stays deleted.
+  /// In an external store the queue's trims would hide such a copy, so there a kill may cause one email to go twice.
   private static func moveEmails(of hour: Int64, to accounts: AccountService, _ context: MigrationContext) async throws
   {
-    try await context.scan("SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ?", [.int(hour)]) {
-      rows in
+    let select = "SELECT id, user_id, kind, tries, WRITETIME(kind) AS queued_at FROM marquee.letters WHERE hour = ?"
+    try await context.scan(select, [.int(hour)]) { rows in
       for row in rows {
         let id: UUID = try row.required("id")
         try await accounts.requeueEmail(
-          id, kind: row.optional("kind") ?? "", to: row.optional("user_id") ?? .blank, tries: row.optional("tries") ?? 0
-        )
+          id, kind: row.optional("kind") ?? "", to: row.optional("user_id") ?? .blank,
+          tries: row.optional("tries") ?? 0,
+          queuedAt: context.session.isStoreExternal ? nil : row.optional("queued_at"))
         _ = try await context.session.execute(
           "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(hour), .uuid(id)], options: context.options)
       }

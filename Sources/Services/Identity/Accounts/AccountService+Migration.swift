@@ -27,14 +27,16 @@ extension AccountService {
   }
 
   /// Queues an email under the ID that it has, whose time is when it is due. One that is too old is dropped.
-  public func requeueEmail(_ id: UUID, kind: String, to userID: UUID, tries: Int64) async throws {
+  /// - Parameter queuedAt: the row's timestamp; nil for now.
+  public func requeueEmail(_ id: UUID, kind: String, to userID: UUID, tries: Int64, queuedAt: Int64? = nil) async throws
+  {
     // A request for an unknown email address has no account.
     guard let kind = EmailKind(rawValue: kind), userID != .blank else { return }
     guard queue.world.clock.wallMilliseconds - (TimeUUIDs.milliseconds(of: id) ?? 0) <= Self.maxEmailAgeMilliseconds
     else {
       return outcomes.dropped(kind.rawValue, to: userID, .expired, cause: "it was queued more than five days ago")
     }
-    try await queue.add(kind, for: userID, id: id, tries: tries)
+    try await queue.add(kind, for: userID, id: id, tries: tries, queuedAt: queuedAt)
     outbox?.rescan()
   }
 }

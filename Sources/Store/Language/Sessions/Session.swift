@@ -85,7 +85,7 @@ public final class Session {
     self.skipsSync = skipsSync
   }
 
-  var isStoreExternal: Bool { runner.isStoreExternal }
+  public var isStoreExternal: Bool { runner.isStoreExternal }
 
   /// A session for somebody else: a service acts for a viewer.
   public func acting(for principal: Principal) -> Session {

@@ -59,10 +59,13 @@ struct EmailQueue {
   }
 
   @discardableResult
-  func add(_ kind: EmailKind, for userID: UUID, id: UUID, tries: Int64) async throws -> QueuedEmail {
+  func add(_ kind: EmailKind, for userID: UUID, id: UUID, tries: Int64, queuedAt: Int64? = nil) async throws
+    -> QueuedEmail
+  {
     let partition = Self.partition(kind.priority, shard: Int64(userID.low % UInt64(Self.shards)))
     try await queue.through(available.acceptingOneReplica).add(
-      [.int(partition), .uuid(id)], ["user_id": .uuid(userID), "kind": .text(kind.rawValue), "tries": .int(tries)])
+      [.int(partition), .uuid(id)], ["user_id": .uuid(userID), "kind": .text(kind.rawValue), "tries": .int(tries)],
+      queuedAt: queuedAt)
     return QueuedEmail(partition: partition, id: id, userID: userID, kind: kind, tries: tries)
   }
 
