@@ -7,6 +7,7 @@ from collections import Counter
 
 import billing
 import pytest
+import release_5_data
 import steady_inserts
 from api_calls import call, operate, report
 from breakpoints import debugging
@@ -166,6 +167,17 @@ def test_the_work_left_in_a_backup_is_done_once(directory, number):
     with restored(directory, f"pending-{number}", configuration, AN_HOUR) as (cluster, expected):
         expect_work_done(cluster, expected, number, is_restored=True)
     expect_notices(directory, directory / "old")
+
+
+@pytest.mark.slow
+def test_the_work_left_in_format_5_is_done_once_when_the_level_rises(directory):
+    with opened(directory, 5) as (cluster, expected):
+        cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
+        operate(cluster, "upgrade", "finalize")
+        expect_migrated(cluster)
+        expect_whole(cluster, expected, 5)
+        expect_emails(directory, [])
+        assert len(release_5_data.emails(directory / "mail", release_5_data.BUYER["email"])) == 1
 
 
 def entry(name):
