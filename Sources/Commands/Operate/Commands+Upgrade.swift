@@ -52,6 +52,9 @@ extension Command {
     let time = TextTable.duration(seconds: status.waitSeconds)
     guard status.level < status.supportedLevel else {
       var lines = ["The cluster is at feature level \(status.level), the newest that this release supports."]
+      if status.supportedLevel < FeatureLevel.newest.number {
+        lines = ["The cluster is at feature level \(status.level). This node has not been upgraded yet."]
+      }
       if status.waitSeconds > 0 {
         lines.append("A hold on \(status.waitingNode) keeps a newer release from raising it for \(time).")
       }
@@ -63,8 +66,7 @@ extension Command {
         json, lines: ["\(first) \(FeatureLevel.fullStopRemedy)."] + status.obstacles.map { "  \($0)" })
     }
     var lines = [
-      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible.",
-      "An upgrade from data format 1 is the exception: it has no rollback, and ignores delays and holds.",
+      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible."
     ]
     if status.obstacles.isEmpty {
       lines.append("It rises to level \(status.supportedLevel) in \(time), or at once with marquee upgrade finalize.")

@@ -21,6 +21,8 @@ enum UpgradePreview {
       case portCloses = "port_closes"
       case noPlan = "no_plan"
       case drafts
+      case unsynced
+      case noSnapshots = "no_snapshots"
     }
 
     let kind: Kind
@@ -88,6 +90,24 @@ enum UpgradePreview {
         Change(
           kind: .drafts, text: "An encode of an unknown ID makes a draft.",
           remedy: "To publish at once, pass --publish to marquee encode, or \"publish\": true to the API."))
+    }
+    return changes + oldDefaults(in: file.values)
+  }
+
+  /// Release 0.5.0 wrote its defaults into the file, where they keep the safer ones from applying.
+  private static func oldDefaults(in values: Configuration) -> [Change] {
+    var changes: [Change] = []
+    if values.durability == .periodic {
+      changes.append(
+        Change(
+          kind: .unsynced, text: "Writes to your own keyspaces are still acknowledged before they are on disk.",
+          remedy: "Delete durability: periodic, unless you chose it."))
+    }
+    if !values.snapshots.isAutomatic {
+      changes.append(
+        Change(
+          kind: .noSnapshots, text: "DROP and TRUNCATE still keep no snapshot.",
+          remedy: "Delete auto_snapshot: false, unless you chose it."))
     }
     return changes
   }

@@ -79,8 +79,8 @@ public final class LevelRaiser {
   /// What keeps the cluster from this node's newest level, each with the remedy.
   public var obstacles: [String] {
     guard level < supported else { return [] }
-    let tables =
-      level >= .oldest && lacksTables() ? ["the services' tables are out of date: run marquee schema apply"] : []
+    let text = "a node is adding the services' new tables: if that lasts, see upgrade_schema in marquee work list"
+    let tables = level >= .oldest && lacksTables() ? [text] : []
     return service.levels.obstacles(to: supported) + tables
   }
 
