@@ -115,6 +115,8 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
                 exchange(node, new)
             # Until the feature level rises, the old binary can be put back.
             exchange(2, old)
+            # This release's commands work through a node that has not been upgraded.
+            operate("track", "list", "film", "--node", address(2))
             if has_new_level:
                 refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
                 expect(f"{address(2)} supports only level" in refused.stderr, f"finalize beside an old node: {refused}")

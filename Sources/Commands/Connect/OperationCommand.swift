@@ -121,7 +121,8 @@ private struct CommandField {
 
   private func value(of text: String, as kind: RouteField.Kind) throws -> JSON {
     func refusal(_ wanted: String) -> UsageFailure {
-      UsageFailure(message: "\(rule?.name ?? position ?? name) must be \(wanted), not \(text)")
+      let shown = (rule?.name ?? position ?? name).filter { !"[]".contains($0) }
+      return UsageFailure(message: "\(shown) must be \(wanted), not \(text)")
     }
     switch kind {
     case .boolean: return .bool(true)

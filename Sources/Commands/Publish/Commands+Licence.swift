@@ -71,21 +71,23 @@ extension Command {
   }
 
   private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> CommandResult {
-    func list(_ option: String) throws -> Set<String> {
+    func list(_ option: String) throws -> JSON {
       let items = (arguments.text(option) ?? "").split(separator: ",").map { String($0) }
       guard !items.isEmpty || !arguments.has(option) else {
         throw UsageFailure(message: "\(option) is empty; leave it out to mean all")
       }
-      return Set(items)
+      return .strings(items)
     }
     var window = RightsWindow.blank
     window.isBlackout = isBlackout
-    window.territories = try list("--territories")
-    window.plans = try list("--plans")
     window.startsAt = try time("--from", arguments)
     window.endsAt = try time("--until", arguments)
+    // In the order in which they were typed, since a refusal names an item by its place.
+    let lists = try ["territories", "plans"].map { JSON.Member($0, try list("--\($0)")) }
+    let others = (window.requestJSON.members ?? []).filter { member in !lists.contains { $0.key == member.key } }
     let videoID = arguments.words[0]
-    let added = try LicenceOperations.operators.addWindow.call(videoID, input: window).send("the licence", arguments)
+    let added = try LicenceOperations.operators.addWindow.call(videoID).with(.bytes(JSON.object(others + lists).utf8))
+      .send("the licence", arguments)
     let notes = added.value.isPublished ? [] : ["(nothing is published as \(videoID) yet)"]
     return CommandResult(added.json, lines: [added.value.id] + notes)
   }
