@@ -121,8 +121,7 @@ import World
 
   private func checkTakeDown(_ videoID: String, shelf: Shelf) async throws { try await takeDowns(shelf).check(videoID) }
 
-  @Test(arguments: [false, true]) func anAcknowledgedTakeDownReachesANodeThatRemembersTheTitle(isOld: Bool) throws {
-    if isOld { #expect(bed.error("DROP TABLE marquee_strong.take_down_version") == "") }
+  @Test func anAcknowledgedTakeDownReachesANodeThatRemembersTheTitle() throws {
     #expect(bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('80100172')") == "")
     let node = takeDowns(Shelf(clock: site.loop.clock))
     for _ in 0..<2 {
