@@ -29,9 +29,8 @@ private final class NoticeTable: StatementRunner {
 
 @Suite struct ExtendingTests {
   @Test func thePageShowsTheFileThatIsCompiled() throws {
-    let folder = Files.folder(of: Files.absolute(#filePath))
-    let source = try Files.text("\(folder)/NoticeService.swift")
-    #expect(try Files.text("\(folder)/../../../Cluster/docs/extending.md").contains("```swift\n\(source)```\n"))
+    let source = try Files.text("Tests/Commands/Connect/NoticeService.swift")
+    #expect(try Files.text("Cluster/docs/extending.md").contains("```swift\n\(source)```\n"))
   }
 
   @Test func theCommandComesFromTheDeclaration() throws {
