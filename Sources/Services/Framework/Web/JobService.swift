@@ -21,16 +21,14 @@ public final class JobService: Service {
   /// What cannot be read does not hide the rest: the list matters most when the store is in trouble.
   private func list() async -> WorkList {
     var list = WorkList()
-    guard host.jobRunner.hasTables() else {
-      list.jobs = host.jobRunner.items(paused: []) + host.work
-      return list
-    }
     var names: Set<String> = []
     do { names = try await host.jobRunner.pauses.read() } catch { list.problems.append(Problem(error).text) }
     list.jobs = host.jobRunner.items(paused: names) + host.work
     for service in host.services {
       do { list.jobs += try await service.work() } catch { list.problems.append(Problem(error).text) }
     }
+    // Until the services have their tables, they have no work that could be missing.
+    if !host.jobRunner.hasTables() { list.problems = [] }
     return list
   }
 
