@@ -7,6 +7,10 @@ import re
 import time
 import urllib.parse
 import uuid
+from collections.abc import Callable
+from pathlib import Path
+from types import ModuleType
+from typing import Any
 
 from cluster import request, wait_until
 from test_accounts import PASSWORD
@@ -20,16 +24,16 @@ DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code"
 class Operations:
     """The methods of all the client's API classes. `succeeded` has the names of those that returned."""
 
-    def __init__(self, package, origin):
+    def __init__(self, package: ModuleType, origin: str) -> None:
         self.configuration = package.Configuration(host=origin)
         client = package.ApiClient(self.configuration)
         self.groups = [getattr(package, name)(client) for name in package.__all__ if name.endswith("Api")]
-        self.succeeded = set()
+        self.succeeded: set[str] = set()
 
-    def __getattr__(self, name):
+    def __getattr__(self, name: str) -> Callable[..., Any]:
         (method,) = (getattr(group, name) for group in self.groups if hasattr(group, name))
 
-        def call(*arguments, **options):
+        def call(*arguments: Any, **options: Any) -> Any:
             # The client validates a dictionary as the request's model, and raises for a status other than 2xx.
             result = method(*arguments, **options)
             self.succeeded.add(name)
@@ -37,7 +41,7 @@ class Operations:
 
         return call
 
-    def use(self, tokens):
+    def use(self, tokens: Any) -> Any:
         self.configuration.access_token = tokens.access_token
         return tokens
 
@@ -46,7 +50,7 @@ class ViewerApp:
     """The cluster has the title `film`, with a cast, a poster and a trailer, and the episode `pilot`. It writes its
     emails into the folder `mail`."""
 
-    def __init__(self, api, operate, mail):
+    def __init__(self, api: Operations, operate: Callable[..., str], mail: Path) -> None:
         self.api = api
         self.operate = operate
         self.mail = mail
@@ -54,23 +58,24 @@ class ViewerApp:
         self.profile = api.profiles().profiles[0].profile_id
         self.film = {"profile_id": self.profile, "video_id": "film"}
 
-    def emailed_code(self, page, recipient=EMAIL):
-        def find():
+    def emailed_code(self, page: str, recipient: str = EMAIL) -> str:
+        def find() -> str | None:
             for file in self.mail.glob("*.eml"):
                 message = email.message_from_bytes(file.read_bytes(), policy=email.policy.default)
-                found = re.search(rf"/{page}#(\S+)", message.get_body(["plain"]).get_content())
+                body = message.get_body(["plain"])
+                found = re.search(rf"/{page}#(\S+)", body.get_content() if body else "")
                 if found and message["To"] == recipient:
                     return urllib.parse.unquote(found[1])
             return None
 
-        return wait_until(find, 60, f"an email links to /{page}")
+        return str(wait_until(find, 60, f"an email links to /{page}"))
 
-    def give_card(self, card):
+    def give_card(self, card: str) -> None:
         page = self.api.begin_card_setup({}).url
         request("POST", f"{page}/{card}")
         assert self.api.refresh_billing().card
 
-    def subscribe(self):
+    def subscribe(self) -> None:
         api = self.api
         assert api.billing().offers
         api.set_billing_details({"name": "Ada Lovelace"})
@@ -82,7 +87,7 @@ class ViewerApp:
         assert api.choose_plan({"plan": "premium"}).state == "active"
         wait_until(lambda: api.billing_documents().documents, 30, "the invoice is listed")
 
-    def browse(self):
+    def browse(self) -> None:
         api = self.api
         assert api.brand().name
         found = wait_until(lambda: api.search_titles(self.profile, q="night", facets=True).titles, 30, "it is found")
@@ -102,7 +107,7 @@ class ViewerApp:
         api.first_picks(self.profile)
         api.similar_titles(**self.film)
 
-    def keep_lists(self):
+    def keep_lists(self) -> None:
         api = self.api
         api.add_to_my_list(**self.film)
         assert api.my_list(self.profile).videos[0].added_at_ms
@@ -113,7 +118,7 @@ class ViewerApp:
         api.mark_watched("pilot", self.profile)
         api.mark_unwatched("pilot", self.profile)
 
-    def play(self):
+    def play(self) -> None:
         api = self.api
         api.change_preferences({"profile_id": self.profile, "subtitle_size": "large"})
         assert api.preferences(self.profile).subtitle_size == "large"
@@ -134,7 +139,7 @@ class ViewerApp:
         api.remove_from_continue_watching(**self.film)
         api.remove_from_history(**self.film)
 
-    def download(self):
+    def download(self) -> None:
         api = self.api
         download = api.download({**self.film, "device": DEVICE}).download_id
         assert api.downloads().downloads[0].download_id == download
@@ -143,7 +148,7 @@ class ViewerApp:
         api.offline_viewing({**self.film, **viewing})
         api.end_download(download)
 
-    def manage_profiles(self):
+    def manage_profiles(self) -> None:
         api = self.api
         profile = api.add_profile({"name": "Byron", "maturity_level": "teen"}).profile_id
         api.change_profile(profile, {"name": "Annabella"})
@@ -153,7 +158,7 @@ class ViewerApp:
         api.lock_profile(profile, {"password": PASSWORD})
         api.remove_profile(profile, profile_removal_request={"password": PASSWORD})
 
-    def manage_devices(self):
+    def manage_devices(self) -> None:
         api = self.api
         codes = api.authorize_device(device="Television")
         assert api.device_code(codes.user_code).device == "Television"
@@ -164,7 +169,7 @@ class ViewerApp:
         api.sign_out(television.session_id)
         api.use(api.refresh_session({"refresh_token": self.session.refresh_token}))
 
-    def manage_subscription(self):
+    def manage_subscription(self) -> None:
         api = self.api
         assert api.pause_subscription({"months": 1}).pause_months == 1
         api.choose_plan({"plan": "premium"})
@@ -177,7 +182,7 @@ class ViewerApp:
         api.pay_invoice({})
         assert api.redeem_gift({"code": self.operate("billing", "gift", "5.00", "GBP").strip()}).credit
 
-    def manage_account(self):
+    def manage_account(self) -> None:
         api = self.api
         api.resend_confirmation()
         api.confirm_address({"code": self.emailed_code("address")})
@@ -195,7 +200,7 @@ class ViewerApp:
         api.use(api.sign_in({"email": EMAIL, "password": PASSWORD}))
         api.sign_out_everywhere()
 
-    def join_and_leave(self):
+    def join_and_leave(self) -> None:
         """A second viewer, who is still within the withdrawal period."""
         api = self.api
         api.use(api.sign_up({"email": "grace@example.org", "password": PASSWORD, "country": "GB"}))
