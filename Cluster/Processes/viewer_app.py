@@ -12,8 +12,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+from account_client import PASSWORD
 from cluster import request, wait_until
-from test_accounts import PASSWORD
 from titles import ffmpeg
 
 EMAIL = "ada@example.org"
