@@ -274,6 +274,7 @@ def test_an_exposed_node_opens_titles_plans_and_cql_only_on_purpose(directory):
         assert preview() == (["drafts"], ["typo"])
         configure(words[-1], {"durability": "periodic", "snapshots.auto_snapshot": False})
         assert preview()[0] == ["drafts", "unsynced", "no_snapshots"]
+        configure(words[-1], {"durability": "group", "snapshots.auto_snapshot": True})
         configure(words[-1], {"mail.url": "smtp://tv:hunter2@mail.example.org", "mail.from": "tv@example.org"})
         assert preview()[0] == ["refuses_to_start", "drafts"]
         refusal = marquee(directory, "config", "check", words[-1], status=1)
