@@ -35,6 +35,7 @@ INSTRUCTION_ROWS = {
     "newest 50 rows": "Newest 50 rows, cached",
     "kv write": "Point write",
     "history write": "Viewing history write",
+    "history write, cached": "Viewing history write, just read",
 }
 REQUEST_ROWS = {
     "frame": "The HTTP framework alone",
