@@ -68,7 +68,10 @@ final class ServiceGate {
     guard !node.isBelowOldestLevel, !node.metadata.isRestoring, keeper.standing == .complete else { return false }
     if isStartDue {
       isStartDue = false
-      for service in services { service.start() }
+      // The caller may be a request, whose deadline and priority the services' tasks would keep for ever.
+      RequestContext(id: "", priority: Workload.unspecified.priority).starting {
+        for service in services { service.start() }
+      }
     }
     return true
   }
