@@ -94,7 +94,7 @@ def test_a_node_that_renews_from_memory_hears_of_every_change(directory):
         add_film()
         players, customers = zip(*(remembered() for _ in range(4)), strict=True)
         ended, replaced, upgraded, cancelled = players
-        assert "(4 rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT * FROM marquee_strong.account_watchers")
+        assert cqlsh(1, "-e", "CONSISTENCY ALL; SELECT watchers FROM marquee_strong.accounts").count("{") == 4
         assert ask(2, "DELETE", f"/streams/{ended.names['playback_session_id']}", token=ended.token)[0] == 204
         Player(replaced.token)
         customers[2].choose("premium")

@@ -28,14 +28,15 @@ CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUI
 
 -- One account's decisions, in one order: version is new with each change, which names the one before. By kind, a row is
 -- a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial number;
--- lock_id the profile lock that it has opened), a stream (with its lease and the plan that it began with), a download,
--- a returned download that still counts (all three until held_until), or a profile. leaving is the email address's
--- digest while the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
--- A download has the expiry of its URLs in used_at, and a session the start of its profile's rest in held_until.
+-- lock_id the profile lock that it has opened), a stream (with its lease, the plan that it began with, and the nodes
+-- that renew it from memory), a download, a returned download that still counts (all three until held_until), or a
+-- profile. leaving is the email address's digest while the account is being erased. A metered stream has its unreserved
+-- bytes in turn, and its end in used_at. A download has the expiry of its URLs in used_at, and a session the start of
+-- its profile's rest in held_until.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN
   STATIC, leaving TEXT STATIC, kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP,
-  used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY
-  KEY ((user_id), kind, id));
+  used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, watchers
+  SET<UUID>, PRIMARY KEY ((user_id), kind, id));
 
 -- Sessions that are being ended, by minutes since 1970. Every node follows this list at QUORUM to close their access
 -- tokens.
@@ -46,11 +47,11 @@ CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID,
 CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
   gc_grace_seconds = 10800;
 
--- The nodes that renew an account's streams from memory. A node has a new ID here after each start.
+-- The nodes of release 0.5.0 that renew an account's streams from memory. It is unused from feature level 6 on.
 CREATE TABLE IF NOT EXISTS account_watchers (user_id UUID, watcher UUID, PRIMARY KEY ((user_id), watcher)) WITH
   default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
--- For each of those nodes, the accounts whose streams or plan have changed.
+-- For each node that renews streams from memory, the accounts whose streams or plan have changed.
 CREATE TABLE IF NOT EXISTS account_notices (watcher UUID, at TIMESTAMP, user_id UUID, PRIMARY KEY ((watcher), at,
   user_id)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
@@ -70,9 +71,6 @@ CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STAT
   UUID, is_blackout BOOLEAN, territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY
   KEY ((video_id), id));
 
--- One row, which changes after each take-down. Nodes then read the licences of running streams again.
-CREATE TABLE IF NOT EXISTS take_down_version (id INT PRIMARY KEY, version BIGINT);
-
 -- Streams that were begun without a quorum, for three days. Each is checked when the quorum returns.
 CREATE TABLE IF NOT EXISTS outage_starts (user_id UUID, id TIMEUUID, session_id UUID, video_id TEXT, plan TEXT,
   country TEXT, held_until TIMESTAMP, is_checked BOOLEAN, PRIMARY KEY ((user_id), id)) WITH CLUSTERING ORDER BY (id
@@ -84,6 +82,10 @@ CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, con
 -- The lease of the node that detects a series' intros and credits.
 CREATE TABLE IF NOT EXISTS marker_leases (series_id TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until
   TIMESTAMP);
+
+-- One row. version grows by one for each title whose entry, rights or encode has changed, and titles lists the latest
+-- of them. Nodes then read those titles again.
+CREATE TABLE IF NOT EXISTS take_down_version (id INT PRIMARY KEY, version BIGINT, titles FROZEN<LIST<TEXT>>);
 
 -- Orders the edits of titles and of artwork: a lease, the last edit's timestamp, and its ID while it is unfinished.
 CREATE TABLE IF NOT EXISTS edit_journals (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP,

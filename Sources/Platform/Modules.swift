@@ -165,7 +165,7 @@ final class Assembly {
     let signOuts = SignOutList(
       session: session(of: "accounts"), clock: world.clock,
       isReliable: { [host] in host.isClockRight })
-    return AccountStore(session: accountSession, signOuts: signOuts, world: world)
+    return AccountStore(session: accountSession, signOuts: signOuts, world: world) { [host] in host.featureLevel }
   }()
 
   private lazy var grace = OutageGrace(seconds: host.settings[PlaybackSettings.self].outageGraceSeconds) { [host] in
@@ -180,7 +180,7 @@ final class Assembly {
     let leases = StreamLeases(
       session: accountSession, secrets: host.secrets, clock: world.clock,
       isReliable: { [host] in host.isClockRight })
-    let watched = WatchedStreams(watchers: accountStore.watchers, world: world) { [host] in
+    let watched = WatchedStreams(store: accountStore, world: world) { [host] in
       host.isClockRight
     }
     return Streams(
@@ -213,10 +213,14 @@ final class Assembly {
 
   // MARK: Content
 
+  private lazy var catalogVersion = CatalogVersion(
+    session: StrongSession(session: session(of: "catalog")), world: world, isClockRight: { [host] in host.isClockRight }
+  )
+
   fileprivate lazy var catalog: CatalogService = {
     let catalog = CatalogService(
-      session: session, shelf: shelf, world: world, brand: brand, featureLevel: { [host] in host.featureLevel },
-      upheavals: { [host] in host.upheavals },
+      session: session, shelf: shelf, world: world, brand: brand, version: catalogVersion,
+      featureLevel: { [host] in host.featureLevel }, upheavals: { [host] in host.upheavals },
       sweepSharers: { [host] in host.isClockRight ? host.members.count : 1 },
       nodeCount: { [host] in host.members.count })
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
@@ -231,11 +235,12 @@ final class Assembly {
   }
 
   fileprivate lazy var licensing = LicensingService(
-    session: session(of: "licensing"), shelf: shelf, world: world, countryProblem: outside.countryProblem)
+    session: session(of: "licensing"), shelf: shelf, version: catalogVersion, world: world,
+    countryProblem: outside.countryProblem)
 
   private lazy var takeDowns = TakeDowns(
-    session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
-    isVersioned: { [host] in host.isClockRight })
+    session: StrongSession(session: session(of: "licensing")), shelf: shelf, version: catalogVersion, world: world
+  )
 
   private lazy var converter = Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work)
 
@@ -309,7 +314,8 @@ final class Assembly {
   fileprivate lazy var encoding = EncodingService(
     session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
     files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
-    logger: host.log, shelf: shelf, takeStill: artwork.take, isExposed: host.settings[Exposure.self].isExposed,
+    logger: host.log, shelf: shelf, version: catalogVersion, takeStill: artwork.take,
+    isExposed: host.settings[Exposure.self].isExposed,
     editTitle: catalog.editTitle)
 
   fileprivate lazy var outageStarts = OutageStartService(
@@ -321,7 +327,8 @@ final class Assembly {
       directory: directory, localHostID: host.hostID.description, hasBucket: outside.bucket != nil,
       entropy: world.entropy)
     return PlaybackService(
-      session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog, streams: streams,
+      session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog,
+      version: catalogVersion, streams: streams,
       downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
       withholdsPlans: host.settings.withholdsPlans, edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,

@@ -130,6 +130,10 @@ extension JSON {
 extension Company: TitleSource {
   public func title(holding id: String) -> Title? { shelf[shelf.series(of: id) ?? id]?.card?.title }
   public func entry(_ id: String) -> Title? { shelf[id]?.card?.title }
+
+  public func stored(_ id: String, through session: AvailableSession) -> StoredTitle {
+    entry(id).map { StoredTitle(title: $0, exists: true) } ?? StoredTitle(absent: id)
+  }
 }
 
 /// Remembers the plays that it is told of.

@@ -62,14 +62,17 @@ public struct Site {
     switch dispatcher.decide(head) {
     case .answer(let answer): return try SiteAnswer(answer)
     case .serve(let admitted):
-      let response: WebResponse = try loop.run {
+      let outcome: Outcome<WebResponse> = loop.world.start {
         await suspend { resume in
           self.dispatcher.serve(
             admitted, head, body: body, local: Endpoint("127.0.0.1", 8080), peer: Endpoint("10.0.0.9", 4000),
             answer: resume)
         }
       }
-      return try read(response, of: admitted.route)
+      loop.drain()
+      // An edit waits until other nodes have noticed it.
+      if case .scope = admitted.route.access, outcome.result == nil { loop.pass(.milliseconds(1100)) }
+      return try read(outcome.get(), of: admitted.route)
     }
   }
 

@@ -139,6 +139,8 @@ final class LibraryImport {
       let condition = known.map { FetchHeader("If-Match", "\"\(Title.version($0.text))\"") }
       var put = CatalogService.putTitle.call(title.id).with(.bytes(merged.utf8))
       put.headers = [condition ?? FetchHeader("If-None-Match", "*")]
+      // A new title has no video yet, so no node needs time to learn of its rights.
+      if known == nil { put.headers.append(FetchHeader("Prefer", "wait=0")) }
       try await send(put, "the title")
     }
     return (title, Title(response: merged).title)

@@ -19,7 +19,7 @@ public final class CatalogService: TitleSource {
   public static let principal = "catalog"
   public static var tables: [ServiceTable] {
     let titles = TitleTable.tables + [CatalogStore.publications] + TitleVersions.tables
-    return titles + ChangeList.tables + [CatalogDigest.table] + EditJournalTables.all
+    return titles + ChangeList.tables + [CatalogDigest.table, CatalogVersion.table] + EditJournalTables.all
   }
 
   /// Each takes a worker thread.
@@ -38,8 +38,9 @@ public final class CatalogService: TitleSource {
   ///     of: it has handed over hints, or the schema has changed.
   ///   - sweepSharers: how many nodes share their sweeps (`SweepSchedule`); 1 if this node cannot.
   public init(
-    session: AvailableSession, shelf: Shelf, world: World, brand: Brand, featureLevel: @escaping () -> FeatureLevel,
-    upheavals: @escaping () -> UInt64, sweepSharers: @escaping () -> Int = { 1 },
+    session: AvailableSession, shelf: Shelf, world: World, brand: Brand, version: CatalogVersion,
+    featureLevel: @escaping () -> FeatureLevel, upheavals: @escaping () -> UInt64,
+    sweepSharers: @escaping () -> Int = { 1 },
     nodeCount: @escaping () -> Int = { 1 }
   ) {
     let session = session.acting(for: .service(Self.principal))
@@ -47,7 +48,7 @@ public final class CatalogService: TitleSource {
       session: session, changes: ChangeList(session: session, world: world), shelf: shelf, featureLevel: featureLevel)
     index = CatalogIndex(
       store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers, nodeCount: nodeCount)
-    edits = CatalogEdits(store: store, index: index, world: world)
+    edits = CatalogEdits(store: store, index: index, version: version, world: world)
     self.shelf = shelf
     self.world = world
     genres = GenreLanguages(brand: brand)
@@ -57,7 +58,7 @@ public final class CatalogService: TitleSource {
     [
       BackgroundJob("follow_catalog", every: CatalogIndex.followInterval) { _ in try await self.index.update() },
       edits.journal.job(named: "finish_title_edits"),
-    ]
+    ] + edits.version.jobs
   }
 
   public var findings: [ServiceFinding] {
@@ -78,10 +79,18 @@ public final class CatalogService: TitleSource {
   }
 
   /// Has every node read a title again.
-  public func touched(_ videoID: String) { store.changes.owe(videoID) }
+  public func touched(_ videoID: String) {
+    store.changes.owe(videoID)
+    edits.version.owe([videoID])
+  }
 
   public func title(holding id: String) async throws -> Title? { try await lookup.title(holding: id) }
   public func entry(_ id: String) async throws -> Title? { try await store.shared.title(id) }
+
+  public func stored(_ id: String, through session: AvailableSession) async throws -> StoredTitle {
+    try await index.knowEpisodes()
+    return try await store.through(session).stored(id, spawner: world.spawner)
+  }
 
   /// Changes or adds a film or an episode in the name of the request's editor.
   /// - Parameter patch: gets the entry as editors see it, or nil for an unknown ID. It returns nil to change nothing.

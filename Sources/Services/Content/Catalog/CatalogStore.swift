@@ -4,6 +4,7 @@ import Base
 import Sessions
 import Titles
 import Web
+import World
 
 /// Loop-bound.
 struct CatalogStore {
@@ -17,16 +18,14 @@ struct CatalogStore {
   let featureLevel: () -> FeatureLevel
 
   /// For rows that all nodes may want at once.
-  var shared: CatalogStore {
-    var store = self
-    store.session = session.sharing(maxAge: .zero)
-    return store
-  }
+  var shared: CatalogStore { through(session.sharing(maxAge: .zero)) }
 
   /// For the reads and writes of an edit.
-  var atQuorum: CatalogStore {
+  var atQuorum: CatalogStore { through(session.atQuorum) }
+
+  func through(_ session: AvailableSession) -> CatalogStore {
     var store = self
-    store.session = session.atQuorum
+    store.session = session
     return store
   }
 
@@ -40,6 +39,19 @@ struct CatalogStore {
   /// Those that are there, in order.
   func titles(_ ids: [String]) async throws -> [Title] {
     try await completing(read(each: ids, TitleTable.title).compactMap(\.self))
+  }
+
+  /// Reads an ID's tables side by side, for a read that crosses datacenters.
+  func stored(_ id: String, spawner: Spawner) async throws -> StoredTitle {
+    let isSeries = shelf[id]?.card?.title.isSeries == true
+    let early = isSeries ? spawner.begin { try await episodes(of: id) } : nil
+    let (row, details) = try await session.read(TitleTable.title(id), Self.publication(of: id))
+    // A series that is being added may have been read without its state.
+    if let row, row.isSeries, early == nil { return StoredTitle(title: try await completing([row])[0], exists: true) }
+    var stored = row.map { StoredTitle(title: $0, exists: true) } ?? StoredTitle(absent: id)
+    stored.title.take(publication: details)
+    if stored.title.isSeries, let early { stored.title.episodes = try await early.result().get() }
+    return stored
   }
 
   /// A page of all titles, in the order of their tokens, and the id behind which the next one begins.

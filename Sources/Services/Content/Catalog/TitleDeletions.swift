@@ -147,13 +147,13 @@ public final class TitleDeletions: Service {
   func purge(_ id: String) async throws {
     var due: CatalogEntry?
     // As a transaction, so that it sees every undo that was acknowledged.
-    try await edits.perform(by: CatalogService.principal) { due = try await $0.entry(id) }
+    try await edits.commit(by: CatalogService.principal) { due = try await $0.entry(id) }
     guard let due, isDue(due.stored) else { return }
     for episode in try await store.entries(of: due.stored.episodes) where !episode.id.isEmpty {
       try await archiveAndRemoveMedia(of: episode, seriesID: id)
     }
     try await archiveAndRemoveMedia(of: due.stored, seriesID: due.series?.id)
-    try await edits.perform(by: CatalogService.principal) { transaction in
+    try await edits.commit(by: CatalogService.principal) { transaction in
       guard let entry = try await transaction.entry(id), isDue(entry.stored) else { return }
       if var series = entry.series {
         series.episodes.removeAll { $0.id == id }

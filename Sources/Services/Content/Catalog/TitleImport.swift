@@ -94,6 +94,7 @@ struct TitleImport {
     }
     take(rest[...])
     try await write(lines[...], &report)
+    await edits.version.waitForNodes()
     return report
   }
 
@@ -101,7 +102,7 @@ struct TitleImport {
     var waiting = lines
     while !waiting.isEmpty {
       var outcomes: [Problem?] = []
-      try await edits.perform(by: editor) { outcomes = try await apply(waiting, to: $0) }
+      try await edits.commit(by: editor) { outcomes = try await apply(waiting, to: $0) }
       for (line, problem) in zip(waiting, outcomes) {
         if let problem { report.refuse(line.number, problem) } else { report.importedCount += 1 }
       }

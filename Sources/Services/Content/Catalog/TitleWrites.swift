@@ -5,19 +5,6 @@ import Sessions
 import Titles
 import Web
 
-/// What the store has under an ID.
-struct StoredTitle {
-  /// Only its publication, unless it exists.
-  var title: Title
-  /// Whether it has a row in `videos`.
-  var exists: Bool
-  var writtenAtMicroseconds: Int64 = 0
-}
-
-extension StoredTitle {
-  init(absent id: String) { self.init(title: Title(id: id, title: ""), exists: false) }
-}
-
 /// One title's part.
 struct TitleWrite {
   /// As it is stored, but with only the episodes to write.

@@ -83,7 +83,7 @@ extension LicensingService: Service {
       operations.addWindow.route { request, given in
         var window = given
         window.id = request.ids.id()
-        guard try await self.add(window, to: request.videoID) else {
+        guard try await self.change(for: request, { try await self.add(window, to: $0) }) else {
           throw Problem(
             409, "windows", "Too many licence windows", "The limit is \(Self.maxWindows) per title. Remove one first.")
         }
@@ -93,13 +93,13 @@ extension LicensingService: Service {
         guard let id = UUID(request.parameters["window_id"] ?? "") else {
           throw Problem.badRequest("window_id is not a UUID.")
         }
-        guard try await self.remove(id, of: request.videoID) else {
+        guard try await self.change(for: request, { try await self.remove(id, of: $0) }) else {
           throw Problem(404, "no-window", "The title has no such window")
         }
       },
       operations.open.perform { request, _ in
         let wasClosed = try await self.rights(of: request.videoID).isClosed
-        guard try await self.open(request.videoID) else {
+        guard try await self.change(for: request, { try await self.open($0) }) else {
           throw Problem(
             409, "windows", "The title has licence windows",
             "To open it everywhere, first remove them with marquee licence remove.")
@@ -108,10 +108,23 @@ extension LicensingService: Service {
       },
       operations.takeDown.perform { request, given in
         try await self.requireKnown(request.videoID)
-        try await self.takeDown(request.videoID, why: given.why)
+        try await self.change(for: request) { try await self.takeDown($0, why: given.why) }
       },
-      operations.restore.perform { request, _ in try await self.takeDown(request.videoID, why: nil) },
+      operations.restore.perform { request, _ in
+        try await self.change(for: request) { try await self.takeDown($0, why: nil) }
+      },
     ]
+  }
+
+  /// Publishes the title even if `write` finds nothing to do, because an earlier try may have been cut off.
+  private func change<Result>(for request: WebRequest, _ write: (_ videoID: String) async throws -> Result) async throws
+    -> Result
+  {
+    let videoID = try request.videoID
+    let result = try await write(videoID)
+    try await version.announce([videoID])
+    if request.waitsForNodes { await version.waitForNodes() }
+    return result
   }
 
   /// A change to a mistyped ID must not seem to succeed.

@@ -1,5 +1,5 @@
-// The rights of titles. They are strong data (Cluster/docs/design/services.md, "Strong and available data"): each
-// answer is read from a quorum, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
+// The rights of titles. They are strong data (Cluster/docs/design/services.md, "Strong and available data"): once a
+// change is acknowledged no start uses the old rights, and without a quorum nothing starts.
 
 import Base
 import Sessions
@@ -16,18 +16,22 @@ public final class LicensingService {
   private let countryProblem: () -> String?
   private let world: World
   private let shelf: Shelf
+  let version: CatalogVersion
 
   /// - Parameter countryProblem: why viewers' countries cannot be relied on; nil if they can.
-  public init(session: Session, shelf: Shelf, world: World, countryProblem: @escaping () -> String?) {
+  public init(
+    session: Session, shelf: Shelf, version: CatalogVersion, world: World, countryProblem: @escaping () -> String?
+  ) {
     self.session = StrongSession(session: session)
     available = AvailableSession(session: session, clock: world.clock)
     self.countryProblem = countryProblem
     self.world = world
     self.shelf = shelf
+    self.version = version
   }
 
   public static var settings: [any SettingsGroup.Type] { [LicensingSettings.self] }
-  public static var tables: [ServiceTable] { [LicenceTable.table, TakeDowns.table] }
+  public static var tables: [ServiceTable] { [LicenceTable.table] }
 
   public var findings: [ServiceFinding] {
     countryProblem().map { [ServiceFinding("countries", $0, remedy: CountryDatabase.remedy)] } ?? []
@@ -70,7 +74,6 @@ public final class LicensingService {
   func takeDown(_ videoID: String, why: String?) async throws {
     let now = why == nil ? nil : world.clock.wallMicroseconds / 1000
     try await session.settle(LicenceTable.takeDown(videoID, atMilliseconds: now, why: why))
-    if why != nil { try await TakeDowns.announce(in: session, world: world) }
   }
 
   /// Keeps later take-downs, also of titles that came later and may be encoded again. No stream runs yet.

@@ -10,19 +10,19 @@ import World
 /// What a change of an account reads first, begun early by a caller that has other reads to wait for. Loop-bound.
 public struct AccountReadAhead {
   fileprivate let record: Pending<AccountRecord>
-  fileprivate let watchers: Pending<[UUID]>
 }
 
 /// Loop-bound.
 public final class AccountStore {
   private static let maxLateNoticeTries = 5
   private static let maxTries = 24
+  private static let maxWatchers = 8
   private static let crowded = QueryFailure.request(.overloaded("too many concurrent changes to one account"))
   private static let table = "marquee_strong.accounts"
   static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
   private static let selectAccount =
     "SELECT version, password, is_confirmed, leaving, kind, id, session_id, device, esn, turn, created_at, used_at,"
-    + " lock_id, video_id, profile_id, held_until, plan FROM \(table) WHERE user_id = ?"
+    + " lock_id, video_id, profile_id, held_until, plan, watchers FROM \(table) WHERE user_id = ?"
   /// So far apart nodes' clocks may be: what ends by another's is held to be there a while longer.
   public static let skewMilliseconds: Int64 = 10_000
 
@@ -33,12 +33,12 @@ public final class AccountStore {
   public let signOuts: SignOutList
   public let watchers: AccountWatchers
 
-  public init(session: StrongSession, signOuts: SignOutList, world: World) {
+  public init(session: StrongSession, signOuts: SignOutList, world: World, featureLevel: @escaping () -> FeatureLevel) {
     self.session = session
     self.signOuts = signOuts
     entropy = world.entropy
     spawner = world.spawner
-    watchers = AccountWatchers(session: session, clock: world.clock)
+    watchers = AccountWatchers(session: session, clock: world.clock, featureLevel: featureLevel)
   }
 
   /// Whether a session still stands; what no quorum can say is no yes.
@@ -86,21 +86,33 @@ public final class AccountStore {
   /// One stream, without its device's name; nil once its end has been acknowledged.
   public func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
     let select = SimpleStatement(
-      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at, lock_id, profile_id FROM \(Self.table)"
-        + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
+      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at, lock_id, profile_id, watchers"
+        + " FROM \(Self.table) WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
     return try await session.readCommitted(select).first.map(PlayingStream.init)
   }
 
   public func readAhead(_ userID: UUID) -> AccountReadAhead {
-    AccountReadAhead(
-      record: spawner.begin { try await self.read(userID) },
-      watchers: spawner.begin { try await self.watchers.all(of: userID) })
+    AccountReadAhead(record: spawner.begin { try await self.read(userID) })
+  }
+
+  /// Has a stream's row name a node that is to hear of its end.
+  /// - Returns: false if the stream has ended, or has as many watchers as it may.
+  public func addWatcher(_ watcher: UUID, toStream id: UUID, of userID: UUID) async throws -> Bool {
+    try await change(userID) { record in
+      guard let watchers = record.streams.first(where: { $0.id == id })?.watchers else { return (false, []) }
+      if watchers.contains(watcher) { return (true, []) }
+      guard watchers.count < Self.maxWatchers else { return (false, []) }
+      let update = SimpleStatement(
+        "UPDATE \(Self.table) SET watchers = watchers + ? WHERE user_id = ? AND kind = 'stream' AND id = ?",
+        [.set([.uuid(watcher)]), .uuid(userID), .uuid(id)])
+      return (true, [update])
+    }
   }
 
   /// Changes an account by what it is at that moment.
   /// - Parameters:
-  ///   - readAhead: saves the first try its reads. A watcher that registers after them gets its notice just after the
-  ///     answer, so it is not for a sign-out.
+  ///   - readAhead: saves the first try its read. Watchers get their last notice just after the answer, so it is not
+  ///     for a sign-out.
   ///   - decide: what is answered and written; asked again where others were faster, or nobody could say what became of
   ///     it: so it must know its own change when it sees it. Without statements nothing is written.
   /// - Throws: what `decide` does; `request` where no quorum answers.
@@ -145,34 +157,34 @@ public final class AccountStore {
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.uuid(entropy.uuid()), .uuid(userID), .uuid(record.version)])
-      let endsStream = record.streams.contains { statements.contains(Self.remove($0, of: userID)) }
+      let endedStreams = record.streams.filter { statements.contains(Self.remove($0, of: userID)) }
       let outcome =
-        endsStream
-        ? try await commit(notifying: [fence] + statements, of: userID, early)
-        : try await session.change([fence] + statements)
+        endedStreams.isEmpty
+        ? try await session.change([fence] + statements)
+        : try await commit(
+          [fence] + statements, of: userID, notifying: endedStreams.flatMap(\.watchers), waitsForNotices: early == nil)
       if case .applied = outcome { return .done(answer) }
       sometimes("an account's change made again")
       return .conflict
     }
   }
 
-  /// Watchers hear of it before, in case this node dies, and after, in case one has registered meanwhile.
-  private func commit(
-    notifying statements: [SimpleStatement], of userID: UUID, _ readAhead: AccountReadAhead?
-  ) async throws -> ChangeOutcome {
-    guard let readAhead else {
-      try await watchers.notify(of: userID)
-      let outcome = try await session.change(statements)
-      try await watchers.notify(of: userID)
+  /// Watchers hear of it before, in case this node dies, and after, in case one has read the account meanwhile.
+  private func commit(_ statements: [SimpleStatement], of userID: UUID, notifying nodes: [UUID], waitsForNotices: Bool)
+    async throws -> ChangeOutcome
+  {
+    try await watchers.notify(nodes, of: userID)
+    let outcome = try await session.change(statements)
+    if nodes.isEmpty, watchers.isEnabled { return outcome }
+    if waitsForNotices {
+      try await watchers.notify(nodes, of: userID)
       return outcome
     }
-    try await watchers.notify(try await readAhead.watchers.result().get(), of: userID)
-    let outcome = try await session.change(statements)
     // It must outlast the request and its deadline.
     RequestContext(id: "notices", priority: .streaming).starting {
       _ = spawner.spawn { [self] in
         for _ in 0..<Self.maxLateNoticeTries {
-          if (try? await watchers.notify(of: userID)) != nil { return }
+          if (try? await watchers.notify(nodes, of: userID)) != nil { return }
           guard (try? await spawner.sleep(.milliseconds(200))) != nil else { return }
         }
       }
@@ -337,6 +349,7 @@ extension PlayingStream {
     plan = try row.optional("plan").flatMap(Entitlement.init(stored:))
     lockID = try row.optional("lock_id")
     profileID = try row.optional("profile_id")
+    watchers = try row.required("watchers")
     if let bytes: Int64 = try row.optional("turn") {
       budget = StreamBudget(endsAtMilliseconds: try row.required("used_at"), bytes: bytes)
     }
@@ -363,7 +376,8 @@ extension AccountStore {
       One account's decisions, in one order: version is new with each change, which names the one before. By kind, a
       row is a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial
       number; lock_id the profile lock that it has opened),
-      a stream (with its lease and the plan that it began with), a download, a returned download
+      a stream (with its lease, the plan that it began with, and the nodes that renew it from memory),
+      a download, a returned download
       that still counts (all three until held_until), or a profile. leaving is the email address's digest while
       the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at. A
       download has the expiry of its URLs in used_at, and a session the start of its profile's rest in held_until.
@@ -371,8 +385,8 @@ extension AccountStore {
       """
       (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN STATIC, leaving TEXT STATIC, kind
       TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP, used_at TIMESTAMP, video_id
-      TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY KEY ((user_id), kind,
-      id))
+      TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, watchers SET<UUID>, PRIMARY
+      KEY ((user_id), kind, id))
       """)
   ]
 }

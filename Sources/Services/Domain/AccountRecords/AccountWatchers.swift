@@ -1,7 +1,7 @@
 // Tells the nodes that remember an account's streams and plan when those change (`WatchedStreams`).
 //
-// A node registers before it reads the account, and a change looks for registrations after it is stored. All of that is
-// at QUORUM, so either the node reads the change, or the change finds the node and leaves a notice in its inbox.
+// A node has the stream's row name it before it reads the account. So a change either finds the node there and leaves a
+// notice in its inbox, or the node reads the change.
 
 import Base
 import Sessions
@@ -10,37 +10,44 @@ import World
 
 /// Loop-bound.
 public struct AccountWatchers {
-  /// Registrations and notices are kept for twice as long.
+  /// How long a node trusts a read of the account. Notices are kept for twice as long.
   public static let maxWatch = Duration.seconds(300)
   private static let maxNotices = 2_000
 
   private let session: StrongSession
   private let clock: any Clock
+  private let featureLevel: () -> FeatureLevel
 
-  public init(session: StrongSession, clock: any Clock) {
+  public init(session: StrongSession, clock: any Clock, featureLevel: @escaping () -> FeatureLevel) {
     self.session = session
     self.clock = clock
+    self.featureLevel = featureLevel
   }
 
-  /// - Returns: false if too few replicas are up.
-  public func register(_ watcher: UUID, for userID: UUID) async throws(QueryFailure) -> Bool {
-    let insert = "INSERT INTO marquee_strong.account_watchers (user_id, watcher) VALUES (?, ?)"
-    return try await session.writeAtQuorum(SimpleStatement(insert, [.uuid(userID), .uuid(watcher)]))
+  /// Nodes of the last release do not notify the watchers that a stream names.
+  public var isEnabled: Bool { featureLevel().allows(.watchersInAccounts) }
+
+  /// For a change of plan.
+  /// - Throws: unless every watcher has its notice.
+  public func notifyAll(of userID: UUID) async throws(QueryFailure) {
+    let select = "SELECT watchers FROM marquee_strong.accounts WHERE user_id = ? AND kind = 'stream'"
+    var watchers: [UUID] = []
+    for row in try await session.readCommitted(SimpleStatement(select, [.uuid(userID)])) {
+      watchers += try row.required("watchers") as [UUID]
+    }
+    try await notify(watchers, of: userID)
   }
 
-  func all(of userID: UUID) async throws(QueryFailure) -> [UUID] {
+  /// Nodes of the last release register in a table of their own.
+  private func lastReleaseWatchers(of userID: UUID) async throws(QueryFailure) -> [UUID] {
+    guard !isEnabled else { return [] }
     let select = "SELECT watcher FROM marquee_strong.account_watchers WHERE user_id = ?"
     let rows = try await session.readCommitted(SimpleStatement(select, [.uuid(userID)]))
     return try rows.map { row throws(QueryFailure) in try row.required("watcher") }
   }
 
-  /// - Throws: unless every watcher has its notice.
-  public func notify(of userID: UUID) async throws(QueryFailure) {
-    try await notify(try await all(of: userID), of: userID)
-  }
-
   func notify(_ watchers: [UUID], of userID: UUID) async throws(QueryFailure) {
-    for watcher in watchers {
+    for watcher in Set(try await watchers + lastReleaseWatchers(of: userID)).sorted() {
       let notice = SimpleStatement(
         "INSERT INTO marquee_strong.account_notices (watcher, at, user_id) VALUES (?, ?, ?)",
         [.uuid(watcher), .timestamp(clock.wallSeconds * 1000), .uuid(userID)])
@@ -61,14 +68,14 @@ public struct AccountWatchers {
   public static let tables = [
     ServiceTable(
       "marquee_strong.account_watchers",
-      "The nodes that renew an account's streams from memory. A node has a new ID here after each start.",
+      "The nodes of release 0.5.0 that renew an account's streams from memory. It is unused from feature level 6 on.",
       """
       (user_id UUID, watcher UUID, PRIMARY KEY ((user_id), watcher)) WITH default_time_to_live = 600 AND
       gc_grace_seconds = 10800
       """),
     ServiceTable(
       "marquee_strong.account_notices",
-      "For each of those nodes, the accounts whose streams or plan have changed.",
+      "For each node that renews streams from memory, the accounts whose streams or plan have changed.",
       """
       (watcher UUID, at TIMESTAMP, user_id UUID, PRIMARY KEY ((watcher), at, user_id)) WITH default_time_to_live = 600
       AND gc_grace_seconds = 10800

@@ -31,7 +31,7 @@ public final class WatchedStreams {
   private static let maxUses = 15
   private static let maxStreamsPerAccount = 8
 
-  private let watchers: AccountWatchers
+  private let store: AccountStore
   private let id: UUID
   private let clock: any Clock
   private let isReliable: () -> Bool
@@ -41,8 +41,8 @@ public final class WatchedStreams {
   private let inbox: TableFollower<Int64>
 
   /// - Parameter isReliable: whether this node's clock agrees with the others'.
-  public init(watchers: AccountWatchers, world: World, isReliable: @escaping () -> Bool) {
-    self.watchers = watchers
+  public init(store: AccountStore, world: World, isReliable: @escaping () -> Bool) {
+    self.store = store
     self.isReliable = isReliable
     id = world.entropy.uuid()
     clock = world.clock
@@ -51,7 +51,7 @@ public final class WatchedStreams {
 
   /// - Returns: nil unless this node made the stream's last renewal, and will hear of any change from now on.
   func watch(of streamID: UUID, userID: UUID, lease: String?) async throws -> Watch? {
-    guard let watch = find(streamID, userID), watch.lease == lease else { return nil }
+    guard store.watchers.isEnabled, let watch = find(streamID, userID), watch.lease == lease else { return nil }
     let now = clock.now
     if inbox.isDue {
       if try await inbox.refresh({ _ in try await readInbox() }) == nil { accounts.removeAll() }
@@ -63,7 +63,9 @@ public final class WatchedStreams {
       return watch
     }
     let next = replace(streamID, userID)
-    guard try await watchers.register(id, for: userID) else { return nil }
+    if watch.registeredAt == nil {
+      guard try await store.addWatcher(id, toStream: streamID, of: userID) else { return nil }
+    }
     next.registeredAt = now
     return next
   }
@@ -90,7 +92,7 @@ public final class WatchedStreams {
     let last = inbox.last.flatMap { (0...Self.maxGapSeconds).contains(now - $0) ? $0 : nil }
     if last != inbox.last { accounts.removeAll() }
     let since = (last ?? now) - Self.overlapSeconds
-    guard let changed = try await watchers.changedAccounts(for: id, sinceSeconds: since) else { return nil }
+    guard let changed = try await store.watchers.changedAccounts(for: id, sinceSeconds: since) else { return nil }
     for userID in changed { accounts.remove(userID) }
     return now
   }

@@ -27,8 +27,17 @@ public struct EncodeRow {
   }
   /// When the manifests' names were written.
   public var writtenAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("written_at") } }
-  /// `variants` before it is parsed.
-  public var variantsText: String? { get throws(QueryFailure) { try row.optional("variants") } }
+  /// The size of the JSON among `Columns.playback`.
+  var playbackTextBytes: Int {
+    get throws(QueryFailure) {
+      var bytes = 0
+      for column in ["variants", "audio_tracks", "subtitle_tracks", "chapters"] {
+        let text: String? = try row.optional(column)
+        bytes += text?.utf8.count ?? 0
+      }
+      return bytes
+    }
+  }
   public var variants: [JSON] { get throws(QueryFailure) { try json("variants")?.array ?? [] } }
   public var audioTracks: [JSON] { get throws(QueryFailure) { try json("audio_tracks")?.array ?? [] } }
   public var subtitleTracks: [JSON] { get throws(QueryFailure) { try json("subtitle_tracks")?.array ?? [] } }

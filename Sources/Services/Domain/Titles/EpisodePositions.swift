@@ -72,25 +72,37 @@ public struct EpisodePositions {
 
   /// - Parameter bookmark: the result of `ViewingTable.bookmark`.
   public func progress(in series: Title, of profileID: UUID, bookmark: ViewingRow?) async throws -> SeriesProgress {
-    let latest = spawner.begin {
-      try await session.read(ViewingTable.latestViewings(of: profileID, limit: Self.latestViewings))
-    }
+    let latest = beginReadingLatestViewings(of: profileID)
     var progress = SeriesProgress()
     let found = try await OutagePolicy.acceptingOneReplica {
       try await gather(series, profileID, bookmark: bookmark, into: &progress)
     }
     // The copy ends the searching, so what one replica lacks would never be found.
     if found.hadQuorum, let findings = found.value { try await copy(findings, progress, of: series, profileID) }
-    // A player may have had its bookmark overwritten by one that did not notice it, and then have lost its node.
-    let ids = series.episodeIDs
-    for row in (try? await latest.result().get()) ?? [] {
-      guard let viewing = try row.bookmark(inOneOf: ids) else { continue }
-      // An imported viewing is written long after it took place.
-      let end = try (row.atMilliseconds &+ CivilTime.millisecondsPerDay) &* 1000
-      add(viewing, of: series, timestamp: min(try row.writtenAtMicroseconds ?? 0, end), to: &progress)
-    }
+    try await add(latest, in: series.episodeIDs, of: series, to: &progress)
     progress.updateBookmark()
     return progress
+  }
+
+  /// For a start. Where it can, it reads only this episode and the bookmark's, however many the profile has watched.
+  public func progress(in facts: TitleFacts, of profileID: UUID, bookmark: ViewingRow?, needing episodeID: String?)
+    async throws -> SeriesProgress
+  {
+    let series = facts.stored.title
+    // What follows a special depends on all episodes.
+    if let episodeID, let last = try bookmark?.bookmark.episodeID,
+      [episodeID, last].allSatisfy({ series.episode($0)?.isSpecial == false })
+    {
+      let latest = episodeID == last ? nil : beginReadingLatestViewings(of: profileID)
+      var progress = try await stored(under: series.id, profileID, only: [Self.searchMark, episodeID, last])
+      if progress.entries.removeValue(forKey: Self.searchMark)?.resumeMilliseconds == facts.episodesDigest {
+        try add(bookmark, of: series, to: &progress)
+        if let latest { try await add(latest, in: [episodeID, last], of: series, to: &progress) }
+        progress.updateBookmark()
+        return progress
+      }
+    }
+    return try await progress(in: series, of: profileID, bookmark: bookmark)
   }
 
   public func all(of profileID: UUID) async throws -> [EpisodePosition] {
@@ -105,11 +117,7 @@ public struct EpisodePositions {
     let mark = stored.entries.removeValue(forKey: Self.searchMark)
     progress = stored
     let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
-    if let last = try bookmark?.bookmark {
-      progress.bookmark = last
-      progress.bookmarkTimestamp = writtenAt
-      add(last, of: series, timestamp: writtenAt, to: &progress)
-    }
+    try add(bookmark, of: series, to: &progress)
     guard mark?.resumeMilliseconds != series.episodesDigest else { return nil }
     let all: [EpisodePosition]
     let moved: MovedEpisodes
@@ -132,12 +140,42 @@ public struct EpisodePositions {
     return Findings(stored: stored, all: all, moved: moved, newest: newest)
   }
 
-  private func stored(under seriesID: String, _ profileID: UUID) async throws -> SeriesProgress {
-    var stored = SeriesProgress()
-    for row in try await read(Self.select + " AND series_id = ?", [.uuid(profileID), .text(seriesID)]) {
-      stored.entries[row.episodeID] = row.entry
+  /// - Parameter episodeIDs: nil for all.
+  private func stored(under seriesID: String, _ profileID: UUID, only episodeIDs: [String]? = nil) async throws
+    -> SeriesProgress
+  {
+    var select = SimpleStatement(Self.select + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])
+    if let episodeIDs {
+      select.text += " AND episode_id IN ?"
+      select.values.append(.texts(list: episodeIDs))
     }
+    var stored = SeriesProgress()
+    stored.known = episodeIDs
+    for row in try await read(select.text, select.values) { stored.entries[row.episodeID] = row.entry }
     return stored
+  }
+
+  private func beginReadingLatestViewings(of profileID: UUID) -> Pending<[ViewingRow]> {
+    spawner.begin { try await session.read(ViewingTable.latestViewings(of: profileID, limit: Self.latestViewings)) }
+  }
+
+  /// A player may have had its bookmark overwritten by one that did not notice it, and then have lost its node.
+  private func add(
+    _ latest: Pending<[ViewingRow]>, in episodeIDs: Set<String>, of series: Title, to progress: inout SeriesProgress
+  ) async throws {
+    for row in (try? await latest.result().get()) ?? [] {
+      guard let viewing = try row.bookmark(inOneOf: episodeIDs) else { continue }
+      // An imported viewing is written long after it took place.
+      let end = try (row.atMilliseconds &+ CivilTime.millisecondsPerDay) &* 1000
+      add(viewing, of: series, timestamp: min(try row.writtenAtMicroseconds ?? 0, end), to: &progress)
+    }
+  }
+
+  private func add(_ bookmark: ViewingRow?, of series: Title, to progress: inout SeriesProgress) throws {
+    guard let bookmark else { return }
+    progress.bookmark = try bookmark.bookmark
+    progress.bookmarkTimestamp = try bookmark.writtenAtMicroseconds ?? 0
+    add(try bookmark.bookmark, of: series, timestamp: progress.bookmarkTimestamp, to: &progress)
   }
 
   private func read(_ text: String, _ values: [CQLValue]) async throws -> [EpisodePosition] {

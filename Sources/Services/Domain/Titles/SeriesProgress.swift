@@ -17,8 +17,12 @@ public struct SeriesProgress: Sendable {
   /// Microseconds since 1970.
   var bookmarkTimestamp: Int64 = 0
   var entries: [String: Entry] = [:]
+  /// The episodes that were read; nil for all.
+  var known: [String]?
 
   public init() {}
+
+  public func covers(_ episodeID: String) -> Bool { known?.contains(episodeID) ?? true }
 
   public subscript(episodeID: String) -> Entry { entries[episodeID] ?? Entry() }
 

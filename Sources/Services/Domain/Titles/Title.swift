@@ -2,6 +2,7 @@
 
 import Base
 import HTTP
+import Sessions
 import Viewers
 import Web
 
@@ -155,4 +156,6 @@ public protocol TitleSource: AnyObject {
   func title(holding id: String) async throws -> Title?
   /// The entry with exactly this ID. An episode has one only once editors have given it settings of its own.
   func entry(_ id: String) async throws -> Title?
+  /// What is stored under exactly this ID, in one round trip.
+  func stored(_ id: String, through session: AvailableSession) async throws -> StoredTitle
 }

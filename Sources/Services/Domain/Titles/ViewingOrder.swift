@@ -30,7 +30,7 @@ public struct ViewingOrder {
   /// The episode that Play starts; nil if the viewer may play none.
   public func start(with progress: SeriesProgress) -> Title.Episode? {
     guard let bookmark = progress.bookmark, let last = title.episode(bookmark.episodeID) else { return first }
-    return resumption(after: bookmark, regular: progress.latestRegular(in: title))?.episode
+    return resumption(after: bookmark, regular: last.isSpecial ? progress.latestRegular(in: title) : nil)?.episode
       ?? episodes(after: last).first { refusal($0.id) == nil } ?? first
   }
 

@@ -45,7 +45,7 @@ public struct Entitlement: Equatable, Sendable {
 /// What `marquee.users` says about an account's plan.
 public struct PlanCell {
   public enum Reading {
-    case serial, committed, lastKnown
+    case committed, lastKnown
   }
 
   /// Longer than clocks differ and a change of plan takes to reach the cell.
@@ -73,7 +73,6 @@ public struct PlanCell {
     let session = session.acting(for: .user(userID))
     let user =
       switch reading {
-      case .serial: try await session.read(read)
       case .committed: try await session.readCommitted(read)
       case .lastKnown: try read.decode(await session.atOneReplica(read.statement))
       }
@@ -102,7 +101,7 @@ public struct PlanCell {
   }
 }
 
-/// What an account is granted, by a serial read. Billing is read at the same time, to save a round trip.
+/// What an account is granted, by a read at QUORUM. Billing is read at the same time, to save a round trip.
 public struct Payer {
   /// How much longer a plan is taken to last if its end has come, but billing has not yet ended it.
   private static let overdueMilliseconds: Int64 = 3_600_000
@@ -121,7 +120,8 @@ public struct Payer {
   ) async throws {
     let began = world.clock.wallMicroseconds
     let plan = seller.map { seller in world.spawner.begin { try await seller.stampedPlan(of: userID) } }
-    let cell = try await PlanCell(userID, session, reading: .serial, seller: seller, withholdsPlans: withholdsPlans)
+    let reading: PlanCell.Reading = RequestContext.current?.readsLastKnown == true ? .lastKnown : .committed
+    let cell = try await PlanCell(userID, session, reading: reading, seller: seller, withholdsPlans: withholdsPlans)
     let sold = try await plan?.result().get() ?? nil
     let known = plan == nil ? nil : cell.entitlement(by: sold, readAtMicroseconds: began)
     entitlement = try await cell.entitlement(known: known)

@@ -29,6 +29,8 @@ final class EncodingContext {
   let takeStill: EncodingService.TakeStill
   let logger: Logger
   let shelf: Shelf
+  /// Encodes go on without a quorum, so a failure to publish is ignored. The version's job makes up for it.
+  let version: CatalogVersion
   let session: AvailableSession
 
   var detections: DetectionStore { DetectionStore(session: session) }
@@ -39,7 +41,7 @@ final class EncodingContext {
   init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger, shelf: Shelf,
-    takeStill: @escaping EncodingService.TakeStill
+    version: CatalogVersion, takeStill: @escaping EncodingService.TakeStill
   ) {
     self.world = world
     self.localHostID = localHostID
@@ -49,6 +51,7 @@ final class EncodingContext {
     self.takeStill = takeStill
     self.logger = logger
     self.shelf = shelf
+    self.version = version
     self.session = AvailableSession(session: session, clock: world.clock)
     tools = options.tools
     paths = options.paths
@@ -64,6 +67,7 @@ final class EncodingContext {
       try await trackChanges.queueAudio(of: title)
       try await subtitles.queueLateTracks(of: title)
       try await trackChanges.queueRemovals(of: title, uploaded: try await subtitles.tracks(of: title.videoID))
+      try? await version.publish([title.videoID])
     }
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,

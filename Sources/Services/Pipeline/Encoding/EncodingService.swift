@@ -50,7 +50,8 @@ public final class EncodingService: Service {
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
-    shelf: Shelf, takeStill: @escaping TakeStill, isExposed: Bool, editTitle: @escaping EditTitle
+    shelf: Shelf, version: CatalogVersion, takeStill: @escaping TakeStill, isExposed: Bool,
+    editTitle: @escaping EditTitle
   ) {
     self.options = options
     self.isExposed = isExposed
@@ -58,7 +59,7 @@ public final class EncodingService: Service {
     context = EncodingContext(
       session: session, world: world, directory: directory, localHostID: localHostID, files: files,
       sharedFiles: sharedFiles, options: options,
-      keyServer: keyServer, logger: logger, shelf: shelf, takeStill: takeStill)
+      keyServer: keyServer, logger: logger, shelf: shelf, version: version, takeStill: takeStill)
     let store = context.store
     uploads = UploadSweeper(context)
     scheduler = JobScheduler(context, uploads: uploads)

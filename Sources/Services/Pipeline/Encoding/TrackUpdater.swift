@@ -44,21 +44,26 @@ final class TrackUpdater {
     guard !context.directory.isRestoring,
       context.directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: 0))
     else { return }
+    var done: [TrackChange] = []
     for _ in 0..<Self.titlesPerRound {
       cursor = try await changes.title(after: cursor) ?? ""
-      guard !cursor.isEmpty else { return }
+      guard !cursor.isEmpty else { break }
       if let due = retryAt.get(cursor), world.clock.now < due { continue }
       let pending = try await changes.pending(of: cursor)
-      do { try await publish(pending, of: cursor) } catch {
+      do { done += try await publish(pending, of: cursor) } catch {
         let problem = CurrentTitle.words(for: error)
         context.logger.warning("could not change a title's tracks; will retry", ["video": cursor, "reason": problem])
         retryAt.set(cursor, world.clock.now + Self.retryPause)
         for change in pending { try await changes.note(problem, of: change) }
       }
     }
+    guard !done.isEmpty else { return }
+    try? await context.version.publish(done.map(\.videoID))
+    for change in done { try await changes.finish(change) }
   }
 
-  private func publish(_ pending: [TrackChange], of videoID: String) async throws {
+  /// - Returns: the changes that are done.
+  private func publish(_ pending: [TrackChange], of videoID: String) async throws -> [TrackChange] {
     // The first encode will have the subtitles.
     var done = pending
     if let current = try await CurrentTitle(videoID, context) {
@@ -73,7 +78,7 @@ final class TrackUpdater {
         try await publish(draft, as: videoID, changeCount: done.count)
       }
     }
-    for change in done { try await changes.finish(change) }
+    return done
   }
 
   /// - Returns: false if its content has not reached the replicas that answered.

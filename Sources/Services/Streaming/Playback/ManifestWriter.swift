@@ -2,36 +2,20 @@
 
 import Base
 import Media
-import Sessions
 import Titles
 import Viewers
 import Web
 
 /// Loop-bound.
 final class ManifestWriter {
-  private static let maxCachedVariantsBytes = 8 << 10
-
   private let signer: MediaSigner
   private let origins: MediaOrigins
   private let edgeDirectory: (any EdgeDirectory)?
-  /// By their text.
-  private var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
 
   init(signer: MediaSigner, origins: MediaOrigins, edges: (any EdgeDirectory)?) {
     self.signer = signer
     self.origins = origins
     edgeDirectory = edges
-  }
-
-  /// Most requests are for a few titles, and this is the longest JSON of their rows.
-  private func variants(of encode: EncodeRow) throws(QueryFailure) -> [JSON] {
-    guard let text = try encode.variantsText, text.utf8.count <= Self.maxCachedVariantsBytes else {
-      return try encode.variants
-    }
-    if let known = parsedVariants.get(text) { return known }
-    let variants = try encode.variants
-    parsedVariants.set(text, variants)
-    return variants
   }
 
   /// - Throws: where no live node has the files, or the device cannot decrypt or decode them.
@@ -45,22 +29,20 @@ final class ManifestWriter {
     let edges =
       edgeDirectory?.edges(
         for: client.address, isSecure: reached.isSecure, videoID: grant.feature.playedID, playback: sessionID) ?? []
-    let holders = try encode.holders
-    let origin = try origins.best(holders, reached)
-    let variants = try variants(of: encode)
-    let drm = try DRM(variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
+    let origin = try origins.best(encode.holders, reached)
+    let drm = try DRM(encode.variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
     try drm?.requireScheme(among: request.device.encryptionSchemes)
     let device = request.device.capabilities
-    let video = Self.videoTracks(variants, grant.plan.limits, device)
+    let video = Self.videoTracks(encode.variants, grant.plan.limits, device)
     if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
     let tracks = Manifest.Tracks(
-      video: video, audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
-      subtitles: Self.tracks(try encode.subtitleTracks))
+      video: video, audio: Self.tracks(encode.audioTracks.filter(device.plays(audioTrack:))),
+      subtitles: Self.tracks(encode.subtitleTracks))
     let selection = TrackSelection(from: tracks, grant.preferences ?? Preferences(), device)
     let pass = signer.pass(for: sessionID, grant.permit, lasting: lifetime)
     let queryItems = device.queryItems + selection.defaults.queryItems + (edges.isEmpty ? pass.cdnQueryItems : [])
     func url(_ file: String) -> String {
-      let isManifest = file == grant.dashPath || file == grant.hlsPath
+      let isManifest = file == encode.dashPath || file == encode.hlsPath
       let query = isManifest ? Pathway.query(naming: edges, and: queryItems) : ""
       // The published manifests name all tracks; delivery cuts them to the plan and the device.
       let path = pass.path(of: file, maxLines: grant.plan.limits.maxLines)
@@ -68,14 +50,14 @@ final class ManifestWriter {
       return (isCached ? reached.mediaOrigin : origin) + path + query
     }
     var manifest = Manifest(videoID: request.videoID, sessionID: sessionID)
-    manifest.urls = ManifestURLs(dash: url(grant.dashPath), hls: url(grant.hlsPath))
+    manifest.urls = ManifestURLs(dash: url(encode.dashPath), hls: url(encode.hlsPath))
     manifest.tracks = tracks
     manifest.selection = selection
     manifest.preferences = grant.preferences
-    manifest.trickPlay.url = try encode.trickPlayPath.map(url)
-    manifest.describe(grant.feature, chapters: try encode.chapters, duration: try encode.durationMilliseconds)
-    manifest.drm = drm?.access(hls: grant.hlsPath, url: url)
-    manifest.otherOrigins = origins.others(of: holders, reached).filter { $0 != origin }
+    manifest.trickPlay.url = encode.trickPlayPath.map(url)
+    manifest.describe(grant.feature, chapters: encode.chapters, duration: encode.durationMilliseconds)
+    manifest.drm = drm?.access(hls: encode.hlsPath, url: url)
+    manifest.otherOrigins = origins.others(of: encode.holders, reached).filter { $0 != origin }
     if !edges.isEmpty { manifest.edges = edges.map { Manifest.Edge(id: $0.id, origin: $0.origin) } }
     return manifest
   }

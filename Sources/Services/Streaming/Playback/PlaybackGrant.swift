@@ -39,9 +39,7 @@ struct PlaybackGrant {
   let plan: Entitlement
   /// As `Payer` has it.
   let planEndMilliseconds: Int64
-  let encode: EncodeRow
-  let dashPath: String
-  let hlsPath: String
+  let encode: PlayableEncode
   /// Nil if they could not be read.
   let preferences: Preferences?
 }

@@ -31,7 +31,8 @@ public final class PlaybackService: Service {
   /// - Parameter plays: is told when a playback has become a viewing.
   public init(
     session: AvailableSession, world: World, origins: MediaOrigins, signer: MediaSigner, shelf: Shelf,
-    titles: any TitleSource, streams: any StreamSlots, downloads: any DownloadSlots, plays: any PlayCounter,
+    titles: any TitleSource, version: CatalogVersion, streams: any StreamSlots, downloads: any DownloadSlots,
+    plays: any PlayCounter,
     rule: ViewingRule, events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
     edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
@@ -39,15 +40,17 @@ public final class PlaybackService: Service {
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner)
     preferences = PreferenceStore(session: session, clock: world.clock)
+    let facts = TitleFactReader(
+      titles: titles, session: session, shelf: shelf, version: version, world: world, featureLevel: featureLevel)
     let grants = PlaybackGrants(
-      session: session, shelf: shelf, titles: titles, positions: episodes, preferences: preferences, seller: seller,
+      session: session, shelf: shelf, titles: facts, positions: episodes, preferences: preferences, seller: seller,
       withholdsPlans: withholdsPlans, world: world)
     let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
     decisions = DecisionLog(session: session, clock: world.clock)
     starts = StreamStarts(
       grants: grants, writer: writer, decisions: decisions, streams: streams,
       outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
-      session: session, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
+      shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
       session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,
       recorder: recorder, world: world, featureLevel: featureLevel)

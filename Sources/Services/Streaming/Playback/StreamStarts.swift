@@ -3,7 +3,6 @@
 
 import AccountRecords
 import Base
-import Sessions
 import Slots
 import Titles
 import Viewers
@@ -20,7 +19,6 @@ struct StreamStarts {
   let outageStarts: OutageStartService?
   let events: any PlayerEventSink
   let recorder: (any PlaybackRecorder)?
-  let session: AvailableSession
   let shelf: Shelf
   let clock: any Clock
   let featureLevel: () -> FeatureLevel
@@ -74,7 +72,7 @@ struct StreamStarts {
       let grant = try await grants.grant(request, to: client)
       let lifetime = keepAlive == .media ? MediaSigner.Lifetime.metered(userID: account.userID) : .usual
       var manifest = try writer.manifest(of: grant, request, sessionID, for: client, lasting: lifetime)
-      if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
+      if keepAlive == .media { manifest.budget = budget(for: grant, video: manifest.tracks.video) }
       try await streams.begin(
         stream(of: grant, budget: manifest.budget), of: account.userID, limit: grant.plan.limits.maxStreams,
         readAhead: readAhead)
@@ -103,11 +101,10 @@ struct StreamStarts {
         address: client.address, atMilliseconds: clock.wallMilliseconds))
   }
 
-  private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) async throws -> StreamBudget {
-    let length = try await session.sharing(maxAge: .zero).read(EncodeTable.read(.length, of: grant.feature.playedID))
-    let milliseconds = try length?.durationMilliseconds ?? 0
+  private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) -> StreamBudget {
+    let milliseconds = grant.encode.durationMilliseconds ?? 0
     let videoBitrate = Int64(video.map(\.bitrate).max() ?? 0)
-    let audioBitrate = try grant.encode.audioTracks.compactMap { $0["bitrate"]?.integer }.max() ?? 0
+    let audioBitrate = grant.encode.audioTracks.compactMap { $0["bitrate"]?.integer }.max() ?? 0
     return StreamBudget(
       titleSeconds: milliseconds / 1000, kilobitsPerSecond: videoBitrate + audioBitrate,
       nowSeconds: clock.wallSeconds)

@@ -27,7 +27,7 @@ final class CatalogBed {
 
   /// - Parameter wrap: what the service's statements go through.
   init(
-    nodes: Int = 1, maxEntries: Int = Shelf.maxEntries,
+    trusted: Duration = .zero, nodes: Int = 1, maxEntries: Int = Shelf.maxEntries,
     wrap: (any StatementRunner) -> any StatementRunner = { $0 }
   ) {
     let loop = TestLoop()
@@ -41,7 +41,9 @@ final class CatalogBed {
     service = CatalogService(
       session: AvailableSession(session: session, clock: loop.clock),
       shelf: Shelf(clock: loop.clock, maxEntries: maxEntries),
-      world: loop.world, brand: Brand(), featureLevel: { .newest }, upheavals: { written() }, nodeCount: { nodes })
+      world: loop.world, brand: Brand(),
+      version: CatalogVersion(session: StrongSession(session: session), world: loop.world, trusted: trusted) { true },
+      featureLevel: { .newest }, upheavals: { written() }, nodeCount: { nodes })
     deletions = TitleDeletions(service) { _ in }
     site = Site(RouteTable(service.routes + deletions.routes), loop: loop, store: runner)
     set(level: "adult")

@@ -53,9 +53,11 @@ private final class TwoNodes {
     runner = PausingRunner(EngineRunner(engine: bed.bed.engine))
     let clock = TestLoop().clock
     clock.advance(.seconds(secondsAhead))
+    let session = AvailableSession(session: Session(runner: runner, principal: .service("catalog")), clock: clock)
     second = CatalogService(
-      session: AvailableSession(session: Session(runner: runner, principal: .service("catalog")), clock: clock),
-      shelf: Shelf(clock: loop.clock), world: loop.world, brand: Brand(), featureLevel: { .newest }, upheavals: { 0 })
+      session: session, shelf: Shelf(clock: loop.clock), world: loop.world, brand: Brand(),
+      version: CatalogVersion(session: session.strong, world: loop.world, trusted: .zero) { true },
+      featureLevel: { .newest }, upheavals: { 0 })
     let episode = #"{"season_number":1,"episode_number":1,"episode_id":"e","title":"Old"}"#
     try #require(try bed.put("s", #"{"title":"S","type":"series","episodes":[\#(episode)]}"#).status == 204)
   }
@@ -66,7 +68,7 @@ private final class TwoNodes {
     let request = try TitleRequest(importing: JSON(parsing: line), replaces: false)
     bed.site.loop.world.spawner.spawn {
       do {
-        try await self.second.edits.perform(by: "other") { try await TitleEditor(transaction: $0).apply(request) }
+        try await self.second.edits.commit(by: "other") { try await TitleEditor(transaction: $0).apply(request) }
         self.status = 204
       } catch {
         self.status = Problem(error).status

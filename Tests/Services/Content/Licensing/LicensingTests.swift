@@ -31,10 +31,7 @@ import World
     let runner = EngineRunner(engine: bed.engine)
     service = LicensingService(
       session: Session(runner: runner, principal: .service("licensing")), shelf: Shelf(clock: loop.clock),
-      world: loop.world
-    ) {
-      nil
-    }
+      version: Self.version(bed, loop), world: loop.world, countryProblem: { nil })
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     token = site.token(subject: "sam", scopes: ["operations"])
   }
@@ -114,34 +111,52 @@ import World
     return status
   }
 
-  private func takeDowns(_ shelf: Shelf) -> TakeDowns {
+  /// One node's.
+  private static func version(_ bed: TestBed, _ loop: TestLoop) -> CatalogVersion {
+    let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("catalog"))
+    return CatalogVersion(session: StrongSession(session: session), world: loop.world) { true }
+  }
+
+  private func takeDowns(_ shelf: Shelf, _ version: CatalogVersion? = nil) -> TakeDowns {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("licensing"))
-    return TakeDowns(session: StrongSession(session: session), shelf: shelf, clock: site.loop.clock) { true }
+    return TakeDowns(
+      session: StrongSession(session: session), shelf: shelf, version: version ?? Self.version(bed, site.loop),
+      world: site.loop.world)
+  }
+
+  /// Checks a title on a node that follows the version.
+  private func followingNode() -> (_ videoID: String) throws -> Void {
+    let version = Self.version(bed, site.loop)
+    let node = takeDowns(Shelf(clock: site.loop.clock), version)
+    return { [site] videoID in
+      try site.loop.run { try await node.check(videoID) }
+      try site.loop.run { try await version.jobs[0].runOnce(in: site.loop.world) }
+    }
   }
 
   private func checkTakeDown(_ videoID: String, shelf: Shelf) async throws { try await takeDowns(shelf).check(videoID) }
 
   @Test func anAcknowledgedTakeDownReachesANodeThatRemembersTheTitle() throws {
     #expect(bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('80100172')") == "")
-    let node = takeDowns(Shelf(clock: site.loop.clock))
+    let check = followingNode()
     for _ in 0..<2 {
-      try site.loop.run { try await node.check("80100172") }
+      for _ in 0..<2 { try check("80100172") }
       #expect(try takeDown() == 204)
-      #expect(throws: LicenceRefusal.takenDown) { try site.loop.run { try await node.check("80100172") } }
+      #expect(throws: LicenceRefusal.takenDown) { try check("80100172") }
       #expect(try ask(.delete, "/take-down").status == 204)
     }
   }
 
   @Test func aTakeDownByCQLIsNoticedWithinAMinute() throws {
-    let node = takeDowns(Shelf(clock: site.loop.clock))
-    func check(after seconds: Int) throws {
-      site.loop.pass(.seconds(seconds))
-      try site.loop.run { try await node.check("film") }
-    }
-    try check(after: 0)
+    let check = followingNode()
+    for _ in 0..<2 { try check("film") }
     #expect(bed.error("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = 'film'") == "")
-    try check(after: 30)
-    #expect(throws: LicenceRefusal.takenDown) { try check(after: 30) }
+    for _ in 0..<119 {
+      site.loop.pass(.milliseconds(500))
+      try check("film")
+    }
+    site.loop.pass(.milliseconds(500))
+    #expect(throws: LicenceRefusal.takenDown) { try check("film") }
   }
 
   @Test func aSeriesCanBeTakenDown() throws {

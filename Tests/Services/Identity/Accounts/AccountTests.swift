@@ -53,6 +53,10 @@ final class ShelvedTitles: TitleSource {
     if isDown { throw QueryFailure.request(.unavailable(.one, required: 1, alive: 0)) }
     return newer[id] ?? shelf[id]?.card?.title
   }
+
+  func stored(_ id: String, through session: AvailableSession) throws -> StoredTitle {
+    try entry(id).map { StoredTitle(title: $0, exists: true) } ?? StoredTitle(absent: id)
+  }
 }
 
 final class AccountBed {
@@ -92,15 +96,17 @@ final class AccountBed {
     let grace = OutageGrace(seconds: 3_600) { runner.age }
     let session = Session(runner: runner, principal: .service("accounts"))
     let signOuts = SignOutList(session: session, clock: loop.clock, isReliable: { true })
-    let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, world: loop.world)
+    let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, world: loop.world) { level }
     strong = StrongSession(session: session)
     available = AvailableSession(session: session, clock: loop.clock)
     let secrets = SecretRing(Site.secret)
     shelf = Shelf(clock: clock)
-    takeDowns = TakeDowns(session: strong, shelf: shelf, clock: clock) { false }
+    takeDowns = TakeDowns(
+      session: strong, shelf: shelf, version: CatalogVersion(session: strong, world: loop.world) { false },
+      world: loop.world)
     streams = Streams(
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
-      watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
+      watched: WatchedStreams(store: store, world: loop.world) { true }, session: strong, seller: nil,
       takeDowns: takeDowns,
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
       outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil, clock: clock)
@@ -149,7 +155,7 @@ final class AccountBed {
     return AccountStore(
       session: StrongSession(session: session),
       signOuts: SignOutList(session: session, clock: clock, isReliable: { true }),
-      world: site.loop.world)
+      world: site.loop.world, featureLevel: { .newest })
   }
 
   /// What the node does every few seconds.

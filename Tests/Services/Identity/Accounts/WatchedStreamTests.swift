@@ -48,7 +48,8 @@ import Testing
   }
 
   @Test func withAnOverfullInboxANodeReadsTheAccount() throws {
-    let watcher = try #require(bed.bed.rows("SELECT watcher FROM marquee_strong.account_watchers").first)
+    let streams = try bed.site.loop.run { try await self.bed.streams.playing(self.account.userID) }
+    let watcher = try #require(streams.first?.watchers.first)
     for person in 0..<2_000 {
       let values = "\(watcher), \(bed.site.loop.clock.wallMilliseconds), \(UUID(random: 0, UInt64(person)))"
       #expect(

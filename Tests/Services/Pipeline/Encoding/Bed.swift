@@ -208,6 +208,7 @@ final class Bed {
       session: session, world: world, directory: members, localHostID: host,
       files: FileStore(world: world, directory: "media", others: others),
       sharedFiles: shared, options: options, keyServer: nil, logger: .silent, shelf: Shelf(clock: world.clock),
+      version: CatalogVersion(session: StrongSession(session: session), world: world, trusted: .zero) { true },
       takeStill: { _, _ in }, isExposed: false, editTitle: { _, _, _ in })
     jobRunner = JobRunner(world: world, session: AvailableSession(session: session, clock: world.clock)) { _ in true }
   }

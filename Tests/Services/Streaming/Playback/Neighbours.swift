@@ -43,6 +43,10 @@ final class OneTitle: TitleSource {
   init(_ title: Title?) { self.title = title }
   func title(holding id: String) -> Title? { title }
   func entry(_ id: String) -> Title? { nil }
+
+  func stored(_ id: String, through session: AvailableSession) -> StoredTitle {
+    title.flatMap { $0.id == id ? StoredTitle(title: $0, exists: true) : nil } ?? StoredTitle(absent: id)
+  }
 }
 
 extension MediaAddresses {
@@ -69,6 +73,7 @@ extension PlaybackService {
       session: session, world: loop.world,
       origins: MediaOrigins(directory: directory, localHostID: host, hasBucket: false, entropy: loop.world.entropy),
       signer: MediaSigner(addresses, world: loop.world), shelf: shelf, titles: titles,
+      version: CatalogVersion(session: session.strong, world: loop.world) { false },
       streams: streams,
       downloads: downloads,
       plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil },

@@ -66,5 +66,6 @@ struct ConversionPublisher {
     // Its heartbeat notices a cancellation.
     try await attempt.step(.copying, 99...99)
     try await attempt.retrying { try await context.trackChanges.update(row, with: statement, changeCount: 0) }
+    try? await context.version.publish([videoID])
   }
 }

@@ -100,5 +100,6 @@ public struct MarkerRoutes {
     }
     marker.state = decision.isAccepted ? .accepted : .dismissed
     try await context.detections.put(decision: marker, on: kind, of: id)
+    try? await context.version.publish([id])
   }
 }

@@ -1,7 +1,5 @@
 // One run of some work for all callers that ask for it meanwhile. It goes on if they are cancelled.
 
-import World
-
 /// Loop-bound.
 public final class SharedWork<Key: Hashable, Value> {
   private var waiting: [Key: [(Result<Value, any Error>) -> Void]] = [:]
