@@ -61,6 +61,18 @@ extension WorkloadClient {
       })
   }
 
+  /// Adds a series of one season to the catalogue.
+  func makeSeries(_ id: String, episodes: [String]) async -> Bool {
+    let listed = episodes.enumerated().map { number, id in
+      JSON.object([
+        "season_number": .integer(1), "episode_number": .integer(Int64(number + 1)), "episode_id": .string(id),
+        "title": "Part",
+      ])
+    }
+    let series = JSON.object(["title": "Series", "type": "series", "episodes": .array(listed)])
+    return await demand(.put, "/api/v1/catalog/\(id)", series, as: "editor", scopes: ["content"])?.isSuccess == true
+  }
+
   /// Writes rows to all their replicas.
   /// - Returns: whether all are written.
   func insert(_ statements: [String]) async -> Bool {

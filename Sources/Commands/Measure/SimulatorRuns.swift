@@ -88,15 +88,15 @@ struct SimulatorRuns {
     // A run that traps leaves its seed behind.
     Console.out("seed \(seed.number) ")
     let log: ((String) -> Void)? = printsLog ? { Console.line($0) } : nil
+    let size = seed.overrides.contains { $0.name == "--operations" } ? seed.swarm.operations : nil
     let report: RunReport
     switch seed.swarm.workloads {
     case [OperatorRun.name]: report = OperatorRun(seed: seed.number, log: log).run()
     case [StripeRun.name]: report = StripeRun(seed: seed.number, log: log).run()
     case [CatalogRun.name]: report = CatalogRun(seed: seed.number, log: log).run()
     case [ViewerRun.name]: report = ViewerRun(seed: seed.number, log: log).run()
-    case [DatacenterRun.name]:
-      let hasLength = seed.overrides.contains { $0.name == "--operations" }
-      report = DatacenterRun(seed: seed.number, renewals: hasLength ? seed.swarm.operations : nil, log: log).run()
+    case [DatacenterRun.name]: report = DatacenterRun(seed: seed.number, renewals: size, log: log).run()
+    case [PremiereRun.name]: report = PremiereRun(seed: seed.number, startsPerSecond: size, log: log).run()
     default: report = SimulationRun(seed: seed.number, swarm: seed.swarm, log: log).run()
     }
     Console.line(report.text)

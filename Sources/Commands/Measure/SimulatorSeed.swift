@@ -90,7 +90,9 @@ struct SimulatorSeed {
       add("--machine-size", "\(size)") { $0.useMachines(ofSize: size) }
     }
     if let list = arguments.text("--workloads") {
-      let scenarios = [OperatorRun.name, DatacenterRun.name, ViewerRun.name, CatalogRun.name, StripeRun.name]
+      let scenarios = [
+        OperatorRun.name, DatacenterRun.name, PremiereRun.name, ViewerRun.name, CatalogRun.name, StripeRun.name,
+      ]
       let all = WorkloadRunner.workloadNames + scenarios
       let names = try list.split(separator: ",").map(String.init).map { name in
         try known(name, "workload", all.contains(name) ? name : nil, all)

@@ -5,7 +5,14 @@ import Base
 import Checkers
 import World
 
-public final class DatacenterLoad {
+/// Clients that report figures beside their problems.
+public protocol MeasuredLoad {
+  var problems: [String] { get }
+  var counters: WorkloadCounters { get }
+  var figures: String { get }
+}
+
+public final class DatacenterLoad: MeasuredLoad {
   private static let requiredPerSecond = 150
   /// A shorter wave is numbered in too few batches for its rate to be judged.
   private static let minRenewalsForRate = 15 * RenewalWave.perSecond
@@ -40,17 +47,6 @@ public final class DatacenterLoad {
   public var counters: WorkloadCounters { runner.counters }
   public var figures: String { (results + viewers.figures).joined(separator: "; ") }
 
-  public func start(cutPower: @escaping () -> Void, completion: @escaping () -> Void) {
-    runner.world.spawner.spawn {
-      if await self.setUp() {
-        await self.run(cutPower: cutPower)
-      } else {
-        self.runner.fail("the tables, accounts or prices could not be created")
-      }
-      completion()
-    }
-  }
-
   private func setUp() async -> Bool {
     guard await viewers.setUp() else { return false }
     let answer = await client.demand(.post, "/billing/prices", RenewalWave.prices, as: "olga", scopes: ["operations"])
@@ -59,7 +55,8 @@ public final class DatacenterLoad {
     return answer?.isSuccess == true
   }
 
-  private func run(cutPower: () -> Void) async {
+  public func run(cutPower: () -> Void) async {
+    guard await setUp() else { return runner.fail("the tables, accounts or prices could not be created") }
     let secondCount = max(1, renewals / 6)
     // With a quarter more for retries.
     let importMilliseconds = Int64(1250 * (renewals + secondCount) / RenewalWave.importsPerSecond)

@@ -44,15 +44,7 @@ final class SimulatedViewers {
   func setUp() async -> Bool {
     guard await client.makeServices(accounts: 2 * count) else { return false }
     guard await client.makeTitles([Self.video] + Self.episodes) else { return false }
-    let episodes = Self.episodes.enumerated().map { number, id in
-      JSON.object([
-        "season_number": .integer(1), "episode_number": .integer(Int64(number + 1)),
-        "episode_id": .string(id), "title": "Part",
-      ])
-    }
-    let series = JSON.object(["title": "Series", "type": "series", "episodes": .array(episodes)])
-    let answer = await client.demand(.put, "/api/v1/catalog/\(Self.series)", series, as: "editor", scopes: ["content"])
-    return answer?.isSuccess == true
+    return await client.makeSeries(Self.series, episodes: Self.episodes)
   }
 
   func start() {

@@ -44,8 +44,12 @@ struct StartTimes {
     return problems
   }
 
-  private func percentile(_ percent: Int, of kind: Kind) -> Int64 {
-    let sorted = waits[kind]?.sorted() ?? []
-    return sorted.isEmpty ? 0 : sorted[(sorted.count * percent + 99) / 100 - 1].wholeMilliseconds
+  private func percentile(_ percent: Int, of kind: Kind) -> Int64 { waits[kind]?.percentile(percent) ?? 0 }
+}
+
+extension [Duration] {
+  /// In milliseconds.
+  func percentile(_ percent: Int) -> Int64 {
+    isEmpty ? 0 : sorted()[(count * percent + 99) / 100 - 1].wholeMilliseconds
   }
 }
