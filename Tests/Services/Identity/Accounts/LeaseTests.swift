@@ -36,7 +36,8 @@ import Titles
   private var version: [String] { bed.bed.rows("SELECT version FROM marquee_strong.accounts") }
 
   @Test func heartbeatsHoldTheSlotWithoutATransaction() throws {
-    var lease = try renew(nil)
+    // The second one has the stream name this node.
+    var lease = try renew(renew(nil))
     let before = version
     for _ in 0..<10 {
       lease = try renew(lease)

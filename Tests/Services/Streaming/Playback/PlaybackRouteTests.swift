@@ -54,8 +54,9 @@ private final class NoDirectory: MediaDirectory {
     #expect(answer.json?["manifests"]?["dash"]?.string?.hasSuffix("/a/m.mpd") == true)
     #expect(answer.json?["drm"] == .null)
     #expect(answer.header("Cache-Control") == "no-store")
-    // All for the token's subject, and nothing for the service itself.
-    #expect(Set(store.principals.map(\.name)) == [Site.userID])
+    // Only the title's rows, which all viewers share, are not read for the token's subject.
+    let forService = zip(store.runs, store.principals).filter { $1.name != Site.userID }.map(\.0.table)
+    #expect(Set(forService) == ["encodes", "licences"])
   }
 
   @Test func problems() throws {

@@ -166,15 +166,16 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     _ = try setup.manifest()
     let reads = setup.store.runs.filter { $0.consistency == .localQuorum && $0.verb == "SELECT" }
-    #expect(reads.map(\.table) == ["bookmarks", "encodes", "profile_preferences"])
+    #expect(reads.map(\.table) == ["profile_preferences", "bookmarks"])
+    #expect(setup.store.runs.first { $0.table == "encodes" }?.consistency == .quorum)
   }
 
   /// A plan that was changed is so for whoever asks next.
   @Test func thePlanIsNeverAnOlderOne() throws {
     let setup = try Setup()
     _ = try setup.manifest()
-    #expect(setup.store.runs.first { $0.table == "users" }?.consistency == .serial)
-    setup.store.failures["users"] = [.serial: unavailable]
+    #expect(setup.store.runs.first { $0.table == "users" }?.consistency == .quorum)
+    setup.store.failures["users"] = [.quorum: unavailable, .serial: unavailable]
     #expect(throws: unavailable) { try setup.manifest() }
   }
 
@@ -195,10 +196,12 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func withoutAQuorumOneReplicaAnswers() throws {
     let setup = try Setup()
     setup.store.failures["*"] = [.localQuorum: unavailable]
+    setup.store.failures["encodes"] = [.quorum: unavailable]
     #expect(try setup.manifest().bookmarks.resumeMilliseconds == 1_823_000)
     let tables = setup.store.runs.filter { $0.verb == "SELECT" }.map(\.table).sorted()
     let preferences = "profile_preferences"
-    #expect(tables == ["bookmarks", "bookmarks", "encodes", "encodes", "licences", preferences, preferences, "users"])
+    let encodes = Array(repeating: "encodes", count: 3)
+    #expect(tables == ["bookmarks", "bookmarks"] + encodes + ["licences", preferences, preferences, "users"])
     setup.store.failures["*"]?[.one] = unavailable
     #expect(throws: unavailable) { try setup.manifest() }
   }
