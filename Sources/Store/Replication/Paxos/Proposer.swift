@@ -4,6 +4,10 @@
 // round trips. What it meets half done it brings to its end first. A read needs no promise: where nothing is half done,
 // what a quorum has is all that was decided, since whoever accepts a proposal has the one before.
 //
+// A read that meets a half done proposal looks again a few times before it takes a ballot, which would preempt the
+// writer. Whatever was decided before the read began has at most the highest ballot of its first look. So once a
+// decision with that ballot or a later one is known, the rows are new enough, even if further proposals are open.
+//
 // Who has made the last decision goes by the rows that this has left, and asks nobody: one round trip. Such a proposal
 // is accepted only where nothing was promised, decided or written since, and stands if all accept it. So it is known
 // not to stand as soon as one of them is found without it; a quorum would not tell. Where some do not answer, the
@@ -67,6 +71,8 @@ public struct Proposer: Core {
   /// Who has not accepted by then what a quorum has may be away.
   private static let patience = Duration.milliseconds(25)
   private static let maxPauseMilliseconds = 100
+  /// News of a decision in another region takes up to two round trips to arrive, or three if a replica is missing.
+  private static let maxLooks = 4
 
   let node: UUID
   private var electorate: Electorate
@@ -84,6 +90,9 @@ public struct Proposer: Core {
   private var agreed: Set<UUID> = []
   /// Somebody has a proposal that does not stand.
   private var isLeftOver = false
+  /// For a read: the highest ballot that was half done at its first look, and how many looks have met such a proposal.
+  private var awaited: Ballot?
+  private var looks = 0
 
   /// - Parameter last: the decision that the node has made last, if it `leavesAll` and the electorate is the same.
   public init(node: UUID, electorate: Electorate, isRead: Bool, last: Proposal? = nil) {
@@ -254,9 +263,12 @@ public struct Proposer: Core {
   ) {
     let states = promises.values.map(\.state)
     var last = states.compactMap(\.decided).max { $0.ballot < $1.ballot }
-    let accepted = promises.compactMapValues(\.state.accepted).filter { $0.value.ballot > last?.ballot ?? .none }
+    var accepted = promises.compactMapValues(\.state.accepted).filter { $0.value.ballot > last?.ballot ?? .none }
+    if let awaited, let last, last.ballot >= awaited { accepted = [:] }
     if ballot == nil, accepted.values.contains(where: { $0.origin != last?.origin }) {
-      return ask(nextBallot(microseconds), into: &directives)
+      if isRead, awaited == nil { awaited = accepted.values.map(\.ballot).max() }
+      looks += 1
+      return ask(isRead && looks < Self.maxLooks ? nil : nextBallot(microseconds), into: &directives)
     }
     let open = Self.open(accepted, among: promises)
     if let open, open.origin == last?.origin {
