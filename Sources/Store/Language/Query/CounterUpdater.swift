@@ -114,7 +114,8 @@ final class CounterUpdater {
   ) {
     guard let serial else { return completion(.overloaded("Counters are not available on this node")) }
     let request = SerialRequest(
-      keyspace: keyspace, command: update.command, isLocal: false, consistency: update.consistency, trace: trace
+      keyspace: keyspace, command: update.command, isLocal: false, consistency: update.consistency, trace: trace,
+      valueBytes: update.mutation.partition.byteCount
     ) { try? update.applied(to: $0, timestampMicroseconds: $1) }
     serial.change(request) { result in
       switch result {

@@ -15,6 +15,16 @@ extension ConditionalOrder {
       statements: statements, isBatch: isBatch, isLocal: options.serialConsistency == .localSerial,
       consistency: options.consistency, nowInSeconds: options.nowInSeconds)
   }
+
+  /// The size of its texts and bound values.
+  fileprivate var byteCount: Int {
+    var count = 0
+    for statement in statements {
+      count += statement.text.utf8.count
+      for case .bytes(let bytes) in statement.values { count += bytes.count }
+    }
+    return count
+  }
 }
 
 extension ConditionalOrder.Statement {
@@ -89,9 +99,7 @@ final class TransactionRunner {
       case .success(false): completion(write.refused())
       }
     }
-    let decideHere = { [self] in
-      decide(write, isLocal: order.isLocal, options.consistency, trace: options.trace, answer)
-    }
+    let decideHere = { [self] in decide(write, order, trace: options.trace, answer) }
     let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
     guard let home, let forward else { return decideHere() }
     options.trace?.record("Coordinating the lightweight transaction for another node", source: home)
@@ -121,14 +129,15 @@ final class TransactionRunner {
   }
 
   private func decide(
-    _ write: ConditionalWrite, isLocal: Bool, _ consistency: Consistency, trace: RequestTrace?,
+    _ write: ConditionalWrite, _ order: ConditionalOrder, trace: RequestTrace?,
     _ completion: @escaping (Result<Bool, RequestFailure>) -> Void
   ) {
     guard let serial else {
       return completion(.failure(.overloaded("Lightweight transactions are not available on this node")))
     }
     let request = SerialRequest(
-      keyspace: write.keyspace, command: write.command, isLocal: isLocal, consistency: consistency, trace: trace
+      keyspace: write.keyspace, command: write.command, isLocal: order.isLocal, consistency: order.consistency,
+      trace: trace, valueBytes: order.byteCount
     ) { write.change($0, timestampMicroseconds: $1) }
     serial.change(request, completion: completion)
   }
@@ -148,7 +157,7 @@ final class TransactionRunner {
         if let refusal = serial?.refusal(write.keyspace, write.token, for: serialLevel, order.consistency) {
           return answer(.failure(refusal))
         }
-        decide(write, isLocal: order.isLocal, order.consistency, trace: nil) { result in
+        decide(write, order, trace: nil) { result in
           switch result {
           case .success(let isApplied): answer(.success(isApplied ? .applied : .refused(write.found)))
           case .failure(let failure): answer(.success(.failed(failure)))

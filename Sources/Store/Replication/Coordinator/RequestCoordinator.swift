@@ -31,6 +31,10 @@ public final class RequestCoordinator {
     public var serialWrites: UInt64 = 0
     /// Reads that no change by what is there overtakes.
     public var serialReads: UInt64 = 0
+    /// Paxos rounds that this node has run for serial reads, its own and forwarded ones.
+    public var serialReadRounds: UInt64 = 0
+    /// Serial reads and conditional changes that were refused because their partition's queue was too long.
+    public var serialShed: UInt64 = 0
     public var failures: UInt64 = 0
     public var repairs: UInt64 = 0
     public var hints: UInt64 = 0
@@ -91,6 +95,10 @@ public final class RequestCoordinator {
   public var unableToVote: Set<UUID> = []
   /// By partition, while something waits there.
   var serialLines: [PaxosPlace: SerialLine] = [:]
+  /// Those that are not answered yet, queued or in a round.
+  var serialJobCount = 0
+  /// What waits in all of `serialLines`.
+  public internal(set) var serialQueuedBytes = 0
   var lastDecisions = BoundedCache<PaxosPlace, LastDecision>(capacity: 8192)
   private var random: UInt64
 
@@ -161,15 +169,15 @@ public final class RequestCoordinator {
     batching = Batching(timeout: configuration.writeTimeout)
   }
 
-  public var inFlight: Int { writing.count + reading.count + batching.batches.count + serialLines.count }
+  public var inFlight: Int { writing.count + reading.count + batching.batches.count + serialJobCount }
 
   /// Calls `done` when none of the requests is under way any more that are now.
   public func afterCurrentRequests(_ done: @escaping () -> Void) {
     let last = lastRequest
-    let lines = serialLines.values.map(\.isRoundOver)
+    let rounds = serialLines.values.flatMap(\.rounds)
     let isOver = { [self] in
       writing.keys.allSatisfy { $0.number > last } && reading.keys.allSatisfy { $0.number > last }
-        && batching.batches.keys.allSatisfy { $0 > last } && lines.allSatisfy { $0() }
+        && batching.batches.keys.allSatisfy { $0 > last } && rounds.allSatisfy(\.isOver)
     }
     if isOver() { return done() }
     var poll: RepeatingTimer?

@@ -1,450 +1,260 @@
-// The changes and reads of one partition that wait at this node: one round of `Paxos/Proposer.swift` after the other.
-// Changes that go by the same rows are looked at one after the other and decided together, so that a partition that all
-// want costs one sync for many.
+// The serial reads and conditional changes of one partition that wait at this node, and the order of their rounds.
+//
+// Reads and changes take turns, so neither starves the other. Changes have one round at a time. Equal reads that wait
+// share a round, which begins after all of them have arrived, so each is as linearizable as a read of its own. A read
+// needs no ballot, so rounds for different rows run side by side.
 
 import Base
 import Data
 import Paxos
-import Peers
 import Ring
 import World
 
-struct SerialJob {
-  var keyspace: String
-  var command: ReadCommand
-  /// SERIAL or LOCAL_SERIAL.
-  var level: Consistency
-  var consistency: Consistency
-  /// Nil: it reads.
-  var change: ((ReadResponse, Int64) -> Partition?)?
-  var deadline: Instant
-  /// Nil: something was changed.
-  var completion: (Result<ReadResponse?, RequestFailure>) -> Void
-
-  /// Whether both can be decided together.
-  func goes(with other: SerialJob) -> Bool {
-    change != nil && other.change != nil && command == other.command && level == other.level
-      && consistency == other.consistency
-  }
-}
-
-/// What a decision of this node has left of a partition: the next change may go by it (`Proposer.leavesAll`).
-struct LastDecision {
-  /// Larger ones are read again.
-  private static let maxBytes = 2048
-
-  let proposal: Proposal
-  let electorate: Electorate
-  let level: Consistency
-  let command: ReadCommand
-  let rows: ReadResponse
-
-  /// Nil where it would not tell the next change all that it must know.
-  init?(_ proposal: Proposal, _ electorate: Electorate, _ job: SerialJob, rows: ReadResponse) {
-    // Which rows the limit lets through goes by what has expired.
-    guard job.command.rowLimit == .max else { return nil }
-    guard rows.partitions.reduce(0, { $0 + $1.byteCount }) <= Self.maxBytes else { return nil }
-    self.proposal = proposal
-    self.electorate = electorate
-    self.rows = rows
-    level = job.level
-    command = job.command.atNoTime
-  }
-
-  /// Whether a job asks for the same rows, of the same replicas.
-  func serves(_ job: SerialJob, _ electorate: Electorate) -> Bool {
-    job.change != nil && level == job.level && command == job.command.atNoTime && self.electorate == electorate
-  }
-}
-
-extension ReadCommand {
-  fileprivate var atNoTime: ReadCommand {
-    var command = self
-    command.nowInSeconds = 0
-    return command
-  }
-}
-
 /// Loop-bound.
 final class SerialLine {
-  /// So much may be decided together before another is taken in.
-  private static let maxBytes = 1 << 20
-  private static let maxWaiting = 4096
+  private static let maxQueuedBytes = 16 << 20
+  private static let maxQueuedBytesOfNode = 64 << 20
+  private static let maxReadRounds = 1024
+  /// Rounds of equal reads overlap where they are slow, as between regions, so that a read need not wait for a whole
+  /// round before its own.
+  private static let maxEqualReadRounds = 8
+  private static let equalReadSpacing = Duration.milliseconds(10)
+  /// A job that has seen fewer rounds complete waits for slow replicas, not for a long queue.
+  private static let minRoundsOfOverload = 3
 
-  private let place: PaxosPlace
-  private unowned let coordinator: RequestCoordinator
-  private var waiting: [SerialJob] = []
-  /// Those of the round under way.
-  private var jobs: [SerialJob] = []
-  /// So many of them were there when the rows were asked for.
-  private var askedJobs = 0
-  /// By a proposal's origin: for which jobs it changes something.
-  private var changes: [Ballot: [Bool]] = [:]
-  private var proposer: Proposer?
-  /// The rows as the round under way leaves them, and its last change beside them: who goes by them merges the two.
-  private var left = ReadResponse(partitions: [], hasMore: false)
-  /// What the electorate was taken from: another one each time that the ring changes.
-  private var ring: ReplicaMap?
-  private var electorate = Electorate(voters: [], now: Requirement(total: 0))
-  /// Answers to earlier ones mean nothing.
-  private var run = 0
-  private var timer: TimerToken?
-  private var isBeginning = false
+  private struct ReadKey: Hashable {
+    var command: [UInt8]
+    var level: Consistency
+    var home: UUID?
+  }
+
+  private final class EqualReads {
+    let key: ReadKey
+    var waiting: [SerialJob] = []
+    var rounds: [SerialRound] = []
+    var nextOverlap = Instant(nanoseconds: .min)
+    var timer: TimerToken?
+    /// Whether it is in `readyReads`.
+    var isReady = false
+
+    init(_ key: ReadKey) { self.key = key }
+  }
+
+  let place: PaxosPlace
+  unowned let coordinator: RequestCoordinator
+  private var changes: [SerialJob] = []
+  private var changeBacklog = Backlog()
+  private var changeRound: SerialRound?
+  private var reads: [ReadKey: EqualReads] = [:]
+  /// Those that begin a round in the reads' next turn.
+  private var readyReads: [EqualReads] = []
+  private var readRoundCount = 0
+  private var isTurnOfReads = false
+  private weak var ballotHolder: SerialRound?
+  private var queuedBytes = 0
+  private var completedRounds = 0
+  private var lastCompletion = Instant(nanoseconds: .min)
+  private var isAdvancing = false
+  private var needsAdvance = false
 
   init(_ place: PaxosPlace, _ coordinator: RequestCoordinator) {
     self.place = place
     self.coordinator = coordinator
   }
 
-  /// Says later whether the round is over that is under way now.
-  var isRoundOver: () -> Bool {
-    let run = run
-    return { [self] in self.run != run || proposer == nil }
-  }
+  /// Those under way, in no order.
+  var rounds: [SerialRound] { changeRound.map { [$0] } ?? reads.values.flatMap(\.rounds) }
+
+  private var isIdle: Bool { changeRound == nil && changes.isEmpty && reads.isEmpty }
 
   func add(_ job: SerialJob) {
-    guard waiting.count < Self.maxWaiting else {
-      coordinator.sums.failures += 1
-      return job.completion(.failure(.overloaded("\(waiting.count) requests are queued for this partition")))
+    guard isIdle || admits(job) else { return shed(job) }
+    noteQueued(job)
+    if job.isRead {
+      let key = ReadKey(command: job.command.encoded, level: job.level, home: job.home)
+      let equal = reads[key] ?? EqualReads(key)
+      reads[key] = equal
+      equal.waiting.append(job)
+      schedule(equal)
+    } else {
+      changes.append(job)
     }
-    waiting.append(job)
-    begin()
+    advance()
+    if job.isRead || job.queued != nil { expireAtDeadline(job) }
   }
 
-  private var microseconds: Int64 { coordinator.timestamps.agreed(at: coordinator.clock.wallMicroseconds) }
+  // MARK: For rounds
 
-  // MARK: Rounds
-
-  private func begin() {
-    guard !isBeginning else { return }
-    isBeginning = true
-    defer { isBeginning = false }
-    while proposer == nil, !waiting.isEmpty { beginNext(waiting.removeFirst()) }
-    if proposer == nil { coordinator.serialLines[place] = nil }
-  }
-
-  private func beginNext(_ job: SerialJob) {
-    jobs = [job]
-    join()
-    changes = [:]
-    run += 1
-    if let failure = renewElectorate(job) { return fail(failure) }
-    guard coordinator.clock.now < job.deadline else { return end(.late) }
-    if let failure = shortage(job) { return fail(failure) }
-    let last = coordinator.lastDecisions.get(place).flatMap { $0.serves(job, electorate) ? $0 : nil }
-    if let last { left = last.rows }
-    proposer = Proposer(
-      node: coordinator.topology.localHostID, electorate: electorate, isRead: job.change == nil, last: last?.proposal)
-    timer = coordinator.timers.schedule(after: job.deadline - coordinator.clock.now) { [self] in
-      timer = nil
-      step { $0.expire(into: &$1) }
+  /// Takes the first waiting change, if it can be decided together with `other`.
+  func takeChange(goingWith other: SerialJob? = nil) -> SerialJob? {
+    while let job = changes.first, other.map(job.goes) ?? true {
+      changes.removeFirst()
+      if dequeue(job) { return job }
     }
-    step { $0.start(microseconds: microseconds, into: &$1) }
-  }
-
-  /// - Returns: why there is nothing to decide about any more.
-  private func renewElectorate(_ job: SerialJob) -> RequestFailure? {
-    guard let found = coordinator.electorate(job.keyspace, place.key.token, job.level) else {
-      return .unknownKeyspace(job.keyspace)
-    }
-    guard coordinator.topology.has(table: place.table, incarnation: place.incarnation) else { return .tableGone }
-    electorate = found
-    ring = coordinator.topology.replicaMap(keyspace: job.keyspace)
     return nil
   }
 
-  /// Where there are fewer nodes than copies are asked for, they may decide, and be too few for the answer's level.
-  private func shortage(_ job: SerialJob) -> RequestFailure? {
-    guard job.change != nil, job.consistency != .any, let ring, ring.factor > electorate.voters.count else {
-      return nil
-    }
-    return coordinator.shortage(job.keyspace, place.key.token, job.consistency)
-  }
-
-  private func step(_ event: (inout Proposer, inout [Proposer.Directive]) -> Void) {
-    guard var proposer = proposer.take() else { return }
-    var directives: [Proposer.Directive] = []
-    event(&proposer, &directives)
-    self.proposer = proposer
-    for directive in directives { perform(directive) }
-  }
-
-  private func perform(_ directive: Proposer.Directive) {
-    guard let transport = coordinator.serial else { fatalError("no way to \(directive)") }
-    let run = run
-    switch directive {
-    case .prepare(let round, let ballot):
-      // What became of an earlier proposal may be forgotten by then.
-      guard coordinator.clock.now < jobs[0].deadline else { return step { $0.expire(into: &$1) } }
-      let request = PrepareRequest(ballot: ballot, command: jobs[0].command)
-      askedJobs = jobs.count
-      let isCurrent = isCurrent
-      for host in electorate.asked {
-        guard isCurrent else {
-          promised(nil, by: host, round)
-          continue
-        }
-        transport.prepare(request, at: host) { [self] answer in
-          guard run == self.run, let job = jobs.first else { return }
-          // Rows that were read further apart than the timeout may lie on either side of a purge.
-          guard coordinator.clock.now <= job.deadline else { return step { $0.expire(into: &$1) } }
-          promised(try? answer.get(), by: host, round)
-        }
-      }
-    case .evaluate(let ballot, let rows): evaluate(ballot, rows)
-    case .accept(let round, let proposal, let last):
-      let request = AcceptRequest(place: place, proposal: proposal, last: last)
-      let isCurrent = isCurrent
-      for host in electorate.asked {
-        // Nobody has it.
-        guard isCurrent else {
-          accepted(Acceptance(isAccepted: false, promised: .none), by: host, round)
-          continue
-        }
-        transport.accept(request, at: host) { [self] answer in
-          if run == self.run { accepted(try? answer.get(), by: host, round) }
-        }
-      }
-    case .tell(let proposal, let hosts): tell(proposal, hosts ?? electorate.voters.map(\.hostID)) { _, _ in }
-    case .pause(let duration):
-      coordinator.timers.schedule(after: duration) { [self] in
-        guard run == self.run, let job = jobs.first else { return }
-        if let failure = renewElectorate(job) { return end { fail(failure) } }
-        step { $0.resume(electorate, microseconds: microseconds, into: &$1) }
-      }
-    case .wait(let round, let duration):
-      coordinator.timers.schedule(after: duration) { [self] in
-        if run == self.run { step { $0.hurry(round: round, into: &$1) } }
-      }
-    case .finish(let outcome):
-      keepLast(outcome)
-      end { end(outcome) }
+  /// Returns changes that a round has taken and not proposed.
+  func putBack(_ jobs: ArraySlice<SerialJob>) {
+    changes.insert(contentsOf: jobs, at: 0)
+    for job in jobs {
+      noteQueued(job)
+      expireAtDeadline(job)
     }
   }
 
-  /// Keeps for the next change what this one has left.
-  private func keepLast(_ outcome: Proposer.Outcome) {
-    switch outcome {
-    case .rows, .unchanged: return
-    case .decided(let proposal, _) where proposer?.leavesAll ?? false:
-      guard let last = LastDecision(proposal, electorate, jobs[0], rows: left) else { fallthrough }
-      coordinator.lastDecisions.set(place, last)
-    default: coordinator.lastDecisions.remove(place)
+  /// One round at a time may use ballots. Several would preempt each other.
+  func claimBallots(for round: SerialRound) -> Bool {
+    if ballotHolder?.isOver ?? true { ballotHolder = round }
+    return ballotHolder === round
+  }
+
+  // MARK: Turns
+
+  /// A round may end as it starts, and its completions may add jobs.
+  private func advance() {
+    needsAdvance = true
+    guard !isAdvancing else { return }
+    isAdvancing = true
+    while needsAdvance, changeRound == nil {
+      needsAdvance = false
+      if isTurnOfReads || changes.isEmpty { beginReadRounds() }
+      if readRoundCount == 0 { beginChangeRound() }
+    }
+    isAdvancing = false
+    if isIdle { coordinator.serialLines[place] = nil }
+  }
+
+  private func beginChangeRound() {
+    guard !changes.isEmpty else { return }
+    needsAdvance = true
+    guard let job = takeChange() else { return }
+    let round = SerialRound([job], in: self)
+    changeRound = round
+    round.start { [self] hasSucceeded in
+      changeRound = nil
+      isTurnOfReads = true
+      roundEnded(hasSucceeded)
     }
   }
 
-  /// False once others decide: replicas take what comes for asked under the ring that this node knows by then.
-  private var isCurrent: Bool { ring != nil && coordinator.topology.replicaMap(keyspace: jobs[0].keyspace) === ring }
-
-  private func promised(_ promise: Promise?, by host: UUID, _ round: Int) {
-    let random = coordinator.nextRandom()
-    step { $0.promised(promise, by: host, round: round, microseconds: microseconds, random: random, into: &$1) }
+  private func beginReadRounds() {
+    isTurnOfReads = false
+    let starting = Array(readyReads.prefix(Self.maxReadRounds - readRoundCount))
+    readyReads.removeFirst(starting.count)
+    for equal in starting { beginRound(of: equal) }
   }
 
-  private func accepted(_ acceptance: Acceptance?, by host: UUID, _ round: Int) {
-    let random = coordinator.nextRandom()
-    step { $0.accepted(acceptance, by: host, round: round, microseconds: microseconds, random: random, into: &$1) }
-  }
-
-  private func end(_ answer: () -> Void) {
-    proposer = nil
-    if let timer { coordinator.timers.cancel(timer) }
-    timer = nil
-    answer()
-    begin()
-  }
-
-  // MARK: Looking
-
-  /// Takes those who can be decided together with the first.
-  private func join() {
-    while jobs.count < Ballot.maxWrites, let next = waiting.first, next.goes(with: jobs[0]) {
-      jobs.append(waiting.removeFirst())
+  private func beginRound(of equal: EqualReads) {
+    let waiting = equal.waiting
+    equal.waiting = []
+    let jobs = waiting.filter(dequeue)
+    equal.isReady = false
+    guard !jobs.isEmpty else {
+      needsAdvance = true
+      return schedule(equal)
+    }
+    let round = SerialRound(jobs, in: self)
+    equal.rounds.append(round)
+    equal.nextOverlap = coordinator.clock.now + Self.equalReadSpacing
+    readRoundCount += 1
+    schedule(equal)
+    round.start { [self] hasSucceeded in
+      equal.rounds.removeAll { $0 === round }
+      readRoundCount -= 1
+      schedule(equal)
+      roundEnded(hasSucceeded)
     }
   }
 
-  /// Asks each job what it would change, each by what those before it leave.
-  /// - Parameter answers: nil: the rows are those that the last decision has left.
-  private func evaluate(_ ballot: Ballot, _ answers: [ReadResponse]?) {
-    do throws(DecodeError) {
-      var rows = left
-      if let answers { rows = try ReadResponse.merged(answers, isReversed: jobs[0].command.isReversed) }
-      let newest = try rows.newestMicroseconds
-      guard newest <= max(microseconds + Ballot.maxAheadMicroseconds, ballot.microseconds) else {
-        return end { fail(.timestampAhead(newest)) }
-      }
-      guard newest < ballot.timestampMicroseconds(of: 0) else {
-        return step { $0.evaluateLater(than: newest, microseconds: microseconds, into: &$1) }
-      }
-      // While it is not known what became of an earlier proposal, its jobs stay among themselves, and together.
-      let isFirst = changes.isEmpty
-      if isFirst { join() }
-      var parts: [Partition] = []
-      var changed: [Bool] = []
-      var bytes = 0
-      for (index, job) in jobs.enumerated() {
-        guard bytes < Self.maxBytes || !isFirst else {
-          // They need not have come before the rows were asked for: it is done again for them.
-          waiting.insert(contentsOf: jobs[index...], at: 0)
-          jobs.removeSubrange(index...)
-          break
-        }
-        if rows.partitions.count > 1 { rows.partitions = [try Partition.merged(rows.partitions)] }
-        let change = job.change?(rows, ballot.timestampMicroseconds(of: index))
-        changed.append(change != nil)
-        guard let change else { continue }
-        parts.append(change)
-        bytes += change.byteCount
-        rows.partitions.append(change)
-      }
-      left = rows
-      changes[ballot] = changed
-      let change = parts.count > 1 ? try Partition.merged(parts) : parts.first
-      step { $0.conclude(change, of: place.key, into: &$1) }
-    } catch {
-      end { failRead() }
+  /// Makes waiting reads ready as soon as they may have another round, and forgets an entry without reads.
+  private func schedule(_ equal: EqualReads) {
+    guard !equal.isReady, equal.rounds.count < Self.maxEqualReadRounds else { return }
+    guard !equal.waiting.isEmpty else {
+      if equal.rounds.isEmpty { reads[equal.key] = nil }
+      return
+    }
+    let now = coordinator.clock.now
+    if equal.rounds.isEmpty || now >= equal.nextOverlap { return makeReady(equal) }
+    guard equal.timer == nil else { return }
+    equal.timer = coordinator.timers.schedule(after: equal.nextOverlap - now) { [self] in
+      equal.timer = nil
+      makeReady(equal)
+      advance()
     }
   }
 
-  // MARK: Ending
-
-  /// What replicas have answered is damaged.
-  private func failRead() {
-    fail(.readFailure(jobs[0].level, received: 0, required: electorate.required, failures: [], hasData: false))
+  private func makeReady(_ equal: EqualReads) {
+    if let timer = equal.timer.take() { coordinator.timers.cancel(timer) }
+    equal.isReady = true
+    readyReads.append(equal)
   }
 
-  private func fail(_ failure: RequestFailure) {
-    let ended = jobs
-    jobs = []
-    run += 1
-    coordinator.sums.failures += UInt64(ended.count)
-    for job in ended { job.completion(.failure(failure)) }
+  private func roundEnded(_ hasSucceeded: Bool) {
+    if hasSucceeded {
+      completedRounds += 1
+      lastCompletion = coordinator.clock.now
+    }
+    advance()
   }
 
-  private func end(_ outcome: Proposer.Outcome) {
-    let level = jobs[0].level
-    let isRead = jobs[0].change == nil
-    switch outcome {
-    case .rows(let answers):
-      do throws(DecodeError) {
-        let rows = try ReadResponse.merged(answers, isReversed: jobs[0].command.isReversed)
-        succeed([rows])
-      } catch {
-        failRead()
-      }
-    case .unchanged:
-      // Where nothing is accepted, nobody says whether the rows were still so when the others came.
-      waiting.insert(contentsOf: jobs[askedJobs...], at: 0)
-      jobs.removeSubrange(askedJobs...)
-      succeed(jobs.map { _ in ReadResponse(partitions: [], hasMore: false) })
-    case .decided(let proposal, let hosts): write(proposal, acceptedBy: hosts)
-    case .unavailable: fail(.unavailable(level, required: electorate.required, alive: electorate.asked.count))
-    case .late where isRead: fail(.readTimeout(level, received: 0, required: electorate.required, hasData: false))
-    case .late: fail(.writeTimeout(level, received: 0, required: electorate.required, .cas))
-    case .unknown(let accepted): fail(.unknownOutcome(level, accepted: accepted, required: electorate.required))
-    }
+  // MARK: Admission
+
+  /// While rounds complete, a long wait is overload. Otherwise replicas are missing, and the failure must say that.
+  private var isDraining: Bool { lastCompletion > coordinator.clock.now - coordinator.writeTimeout / 4 }
+
+  private func admits(_ job: SerialJob) -> Bool {
+    guard queuedBytes + job.byteCount <= Self.maxQueuedBytes,
+      coordinator.serialQueuedBytes + job.byteCount <= Self.maxQueuedBytesOfNode
+    else { return false }
+    guard !job.isRead, completedRounds >= Self.minRoundsOfOverload, isDraining else { return true }
+    let now = coordinator.clock.now
+    let wait = Self.longestWait(of: job, since: now)
+    return changeBacklog.admits(within: Backlog.Limits(burst: wait, standing: wait), now: now)
   }
 
-  /// - Parameter results: one for each job.
-  private func succeed(_ results: [ReadResponse?]) {
-    let ended = jobs
-    jobs = []
-    run += 1
-    for (job, result) in zip(ended, results) { job.completion(.success(result)) }
+  /// A round that began later would probably time out, and leave the outcome of a change unknown.
+  private static func longestWait(of job: SerialJob, since: Instant) -> Duration { (job.deadline - since) * 3 / 4 }
+
+  private func isOverdue(_ job: SerialJob) -> Bool {
+    guard let queued = job.queued, completedRounds - queued.rounds >= Self.minRoundsOfOverload else { return false }
+    return isDraining && coordinator.clock.now - queued.since > Self.longestWait(of: job, since: queued.since)
   }
 
-  /// Whoever has proposed it, it stands. Who has accepted it lets nobody read before it is told (`SerialReplica.hold`);
-  /// so where these are as many as the answer's level asks for, the client need not wait for that.
-  private func write(_ proposal: Proposal, acceptedBy accepted: Set<UUID>) {
-    guard let changed = changes[proposal.origin] else { fatalError("nobody has looked before \(proposal)") }
-    let answers = changed.map { $0 ? nil : ReadResponse(partitions: [], hasMore: false) }
-    if electorate.voters.allSatisfy({ accepted.contains($0.hostID) }) {
-      for voter in electorate.voters { coordinator.serial?.decided(place, proposal.ballot, at: voter.hostID) }
-      return succeed(answers)
-    }
-    let ended = jobs
-    jobs = []
-    run += 1
-    let consistency = ended[0].consistency
-    var isAnswered = false
-    let answer = { [coordinator] (failure: RequestFailure?) in
-      guard !isAnswered else { return }
-      isAnswered = true
-      if failure != nil { coordinator.sums.failures += UInt64(ended.count) }
-      for (job, result) in zip(ended, answers) { job.completion(failure.map { .failure($0) } ?? .success(result)) }
-    }
-    let level =
-      consistency == .any ? nil : coordinator.electorate(ended[0].keyspace, place.key.token, consistency)
-    let hosts = (level ?? electorate).voters.map(\.hostID)
-    // A datacenter that is cut off still decides at LOCAL_SERIAL, but its replicas then hold no read back.
-    let isRegional = ended[0].level == .localSerial && Set(electorate.voters.map(\.datacenter)).count > 1
-    guard let level, isRegional || !level.isEnough(accepted) else {
-      for host in hosts where accepted.contains(host) { coordinator.serial?.decided(place, proposal.ballot, at: host) }
-      tell(proposal, hosts.filter { !accepted.contains($0) }) { _, _ in }
-      return answer(nil)
-    }
-    let late = { (received: Int) in
-      RequestFailure.writeTimeout(consistency, received: received, required: level.required, .simple)
-    }
-    var received = 0
-    let timer = coordinator.timers.schedule(after: coordinator.configuration.writeTimeout) { answer(late(received)) }
-    tell(proposal, hosts) { [coordinator] known, isLast in
-      received = known.count
-      if level.isEnough(known) { answer(nil) } else if isLast { answer(late(received)) }
-      if isAnswered { coordinator.timers.cancel(timer) }
+  private func shed(_ job: SerialJob) {
+    guard !job.isAnswered else { return }
+    coordinator.sums.serialShed += 1
+    let text = "Too many lightweight transactions and serial reads are queued for this partition; retry later"
+    coordinator.answer(job, .failure(.overloaded(text)))
+  }
+
+  private func expireAtDeadline(_ job: SerialJob) {
+    guard !job.isAnswered else { return }
+    job.timer = coordinator.timers.schedule(after: max(.zero, job.deadline - coordinator.clock.now)) { [self] in
+      job.timer = nil
+      if isOverdue(job) { return shed(job) }
+      let required = coordinator.electorate(job.keyspace, place.key.token, job.level)?.required ?? 0
+      coordinator.answer(job, .failure(job.timeout(required: required)))
     }
   }
 
-  /// - Parameter told: who knows it so far, and whether nobody else is to be heard.
-  private func tell(_ proposal: Proposal, _ hosts: [UUID], told: @escaping (Set<UUID>, _ isLast: Bool) -> Void) {
-    let mutation = OutgoingMutation(
-      Mutation(table: place.table, incarnation: place.incarnation, partition: proposal.change),
-      date: WriteDate(seconds: proposal.origin.seconds))
-    let living = hosts.filter(coordinator.topology.isAlive)
-    // They get the rows when they are back; what was decided the others tell them.
-    for host in hosts where !living.contains(host) && !proposal.change.entries.isEmpty {
-      if coordinator.transport.keepHint(mutation, for: host, stored: nil) { coordinator.sums.hints += 1 }
-    }
-    guard !living.isEmpty else { return told([], true) }
-    var known: Set<UUID> = []
-    var left = living.count
-    for host in living {
-      coordinator.serial?.learn(Decision(place: place, proposal: proposal), at: host) { answer in
-        if case .success = answer { known.insert(host) }
-        left -= 1
-        told(known, left == 0)
-      }
-    }
+  private func noteQueued(_ job: SerialJob) {
+    job.queued = (coordinator.clock.now, completedRounds)
+    queuedBytes += job.byteCount
+    coordinator.serialQueuedBytes += job.byteCount
+    if !job.isRead { changeBacklog.added(now: coordinator.clock.now) }
   }
-}
 
-extension ReadResponse {
-  /// The newest timestamp in it.
-  fileprivate var newestMicroseconds: Int64 {
-    get throws(DecodeError) {
-      var newest = Int64.min
-      for partition in partitions {
-        for entry in partition.entries { newest = max(newest, try entry.newestMicroseconds) }
-      }
-      return newest
-    }
-  }
-}
-
-extension Entry {
-  fileprivate var newestMicroseconds: Int64 {
-    get throws(DecodeError) {
-      switch kind {
-      case .partitionDeletion: return try deletion().timestampMicroseconds
-      case .rangeDeletion: return try rangeDeletion().deletion.timestampMicroseconds
-      case .row, .staticRow:
-        let row = try row()
-        var newest = row.liveness?.timestampMicroseconds ?? .min
-        if let deletion = row.deletion { newest = max(newest, deletion.timestampMicroseconds) }
-        for part in row.collectionDeletions { newest = max(newest, part.deletion.timestampMicroseconds) }
-        for cell in row.cells { newest = max(newest, cell.timestampMicroseconds) }
-        return newest
-      }
-    }
+  /// - Returns: whether the job still needs a round.
+  private func dequeue(_ job: SerialJob) -> Bool {
+    if isOverdue(job) { shed(job) }
+    job.queued = nil
+    queuedBytes -= job.byteCount
+    coordinator.serialQueuedBytes -= job.byteCount
+    guard !job.isRead else { return !job.isAnswered }
+    // From here on, only its round knows whether a change was made.
+    if let timer = job.timer.take() { coordinator.timers.cancel(timer) }
+    if job.isAnswered { changeBacklog.dropped(1) } else { changeBacklog.started(now: coordinator.clock.now) }
+    return !job.isAnswered
   }
 }

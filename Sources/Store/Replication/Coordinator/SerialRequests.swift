@@ -17,19 +17,22 @@ public struct SerialRequest {
   /// So many replicas have the change when it is answered.
   public var consistency: Consistency
   public var trace: RequestTrace?
+  /// The size of the values that `change` holds.
+  public var valueBytes: Int
   /// What is to be written where these are the rows, with this timestamp; nil: nothing. It may be asked again for other
   /// rows: the last answer counts.
   public var change: (_ rows: ReadResponse, _ timestampMicroseconds: Int64) -> Partition?
 
   public init(
     keyspace: String, command: ReadCommand, isLocal: Bool, consistency: Consistency, trace: RequestTrace? = nil,
-    change: @escaping (_ rows: ReadResponse, _ timestampMicroseconds: Int64) -> Partition?
+    valueBytes: Int = 0, change: @escaping (_ rows: ReadResponse, _ timestampMicroseconds: Int64) -> Partition?
   ) {
     self.keyspace = keyspace
     self.command = command
     self.isLocal = isLocal
     self.consistency = consistency
     self.trace = trace
+    self.valueBytes = valueBytes
     self.change = change
   }
 }
@@ -51,19 +54,12 @@ public protocol SerialTransport: AnyObject {
 }
 
 extension RequestCoordinator {
-  /// Who has not read by then may be away.
-  private static let homePatience = Duration.milliseconds(500)
-
   /// Changes a partition, or leaves it, as its rows say.
   /// - Parameter completion: whether there was something to change.
   public func change(_ request: SerialRequest, completion: @escaping (Result<Bool, RequestFailure>) -> Void) {
     sums.serialWrites += 1
     if let trace = request.trace { noteVoters(of: request, in: trace) }
-    let job = SerialJob(
-      keyspace: request.keyspace, command: request.command, level: request.isLocal ? .localSerial : .serial,
-      consistency: request.consistency, change: request.change, deadline: clock.now + configuration.writeTimeout
-    ) { completion($0.map { $0 == nil }) }
-    add(job)
+    add(SerialJob(request, deadline: clock.now + configuration.writeTimeout) { completion($0.map { $0 == nil }) })
   }
 
   /// Several requests may share a round, so a trace names the replicas rather than each message.
@@ -79,41 +75,31 @@ extension RequestCoordinator {
   public func readSerially(
     _ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void
   ) {
-    guard case .partition(let key) = request.command.scope, let serial,
-      let home = home(request.keyspace, key.token, request.consistency)
-    else { return readHere(request, completion: completion) }
-    let read = SerialRead(
-      keyspace: request.keyspace, isLocal: request.consistency == .localSerial, command: request.command.forWholeRows)
-    var isAnswered = false
-    let patience = request.deadline.map { min($0 - clock.now, Self.homePatience) } ?? Self.homePatience
-    let timer = timers.schedule(after: patience) { [self] in
-      isAnswered = true
-      readHere(request, completion: completion)
-    }
-    serial.read(read, at: home) { [self] result in
-      guard !isAnswered else { return }
-      timers.cancel(timer)
-      if case .success(let rows) = result { return completion(.success(rows)) }
-      readHere(request, completion: completion)
-    }
+    guard case .partition(let key) = request.command.scope else { preconditionFailure("not a read of one partition") }
+    sums.serialReads += 1
+    addRead(request, home: home(request.keyspace, key.token, request.consistency), completion)
   }
 
-  /// The same among what waits here, whoever asked first.
+  /// The same for a read that another node has forwarded.
   public func readHere(
     _ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void
+  ) { addRead(request, home: nil, completion) }
+
+  private func addRead(
+    _ request: ReadRequest, home: UUID?, _ completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void
   ) {
-    sums.serialReads += 1
-    let deadline = clock.now + configuration.readTimeout
-    let job = SerialJob(
-      keyspace: request.keyspace, command: request.command.forWholeRows, level: request.consistency,
-      consistency: request.consistency, change: nil, deadline: min(deadline, request.deadline ?? deadline)
-    ) { completion($0.map { $0 ?? ReadResponse(partitions: [], hasMore: false) }) }
+    let deadline = min(clock.now + configuration.readTimeout, request.deadline ?? .never)
+    let job = SerialJob(request, home: home, deadline: deadline) { outcome in
+      completion(outcome.map { $0 ?? ReadResponse(partitions: [], hasMore: false) })
+    }
     add(job)
   }
 
   private func add(_ job: SerialJob) {
-    guard inFlight < configuration.maxInFlight else {
-      return job.completion(.failure(.overloaded("\(inFlight) requests are in flight on this node; retry later")))
+    let others = inFlight
+    serialJobCount += 1
+    guard others < configuration.maxInFlight else {
+      return answer(job, .failure(.overloaded("\(others) requests are in flight on this node; retry later")))
     }
     let place = PrepareRequest(ballot: nil, command: job.command).place
     let line = serialLines[place] ?? SerialLine(place, self)
