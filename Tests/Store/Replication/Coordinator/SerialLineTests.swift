@@ -2,13 +2,13 @@
 
 import Base
 import Data
-import Paxos
 import Peers
 import Ring
 import TestWorld
 import Testing
 
 @testable import Coordinator
+@testable import Paxos
 
 /// Three nodes with one partition; they answer when the test lets them.
 private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransport, Topology {
@@ -27,6 +27,7 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   var waiting: [() -> Void] = []
   var asked: [String] = []
   var learned: [UUID] = []
+  var forwarded: [(Result<ReadResponse, PeerFailure>) -> Void] = []
 
   init() { coordinator.serial = self }
 
@@ -79,7 +80,7 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
 
   func read(
     _ request: SerialRead, at hostID: UUID, completion: @escaping (Result<ReadResponse, PeerFailure>) -> Void
-  ) { completion(.failure(.unreachable)) }
+  ) { forwarded.append(completion) }
   func decided(_ place: PaxosPlace, _ ballot: Ballot, at hostID: UUID) {}
   func isConnected(_ hostID: UUID) -> Bool { true }
 
@@ -89,15 +90,42 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
     for answer in due { answer() }
   }
 
+  /// Another node's.
+  static func proposal(at microseconds: Int64) -> Proposal {
+    let ballot = Ballot(microseconds: microseconds, node: hosts[2])
+    return Proposal(ballot: ballot, origin: ballot, behind: nil, change: Partition(key: key, entries: []))
+  }
+
+  func pass(_ duration: Duration) {
+    clock.advance(duration)
+    while timers.runDue() {}
+  }
+
+  /// - Parameter done: gets the number of rows.
+  func read(
+    row: Int = 0, level: Consistency = .serial, within limit: Duration = .seconds(5), mayForward: Bool = false,
+    done: @escaping (Result<Int, RequestFailure>) -> Void
+  ) {
+    let request = ReadRequest(
+      keyspace: "k", command: command(row: row), consistency: level, deadline: clock.now + limit)
+    let read = mayForward ? coordinator.readSerially : coordinator.readHere
+    read(request) { done($0.map { $0.partitions.first?.entries.count ?? 0 }) }
+  }
+
+  private func command(row: Int) -> ReadCommand {
+    ReadCommand(
+      table: UUID(high: 5, low: 5), incarnation: 1, scope: .partition(Self.key),
+      ranges: [ClusteringRange(row: Array("\(row)".utf8))], nowInSeconds: 0)
+  }
+
   /// - Parameter change: whether there is something to write where so many rows are there.
   func change(
-    _ change: @escaping (Int) -> Bool, bytes: @escaping () -> Int = { 0 },
+    _ change: @escaping (Int) -> Bool, bytes: @escaping () -> Int = { 0 }, row: Int = 0, valueBytes: Int = 0,
     done: @escaping (Result<Bool, RequestFailure>) -> Void
   ) {
-    let command = ReadCommand(
-      table: UUID(high: 5, low: 5), incarnation: 1, scope: .partition(Self.key), nowInSeconds: 0)
     let request = SerialRequest(
-      keyspace: "k", command: command, isLocal: hasTwoDatacenters, consistency: hasTwoDatacenters ? .localQuorum : .any
+      keyspace: "k", command: command(row: row), isLocal: hasTwoDatacenters,
+      consistency: hasTwoDatacenters ? .localQuorum : .any, valueBytes: valueBytes
     ) { found, _ in
       let count = found.partitions.first?.entries.count ?? 0
       let cell = Cell(column: 1, timestampMicroseconds: 1, value: [UInt8](repeating: 0, count: bytes()))
@@ -129,6 +157,9 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   ) {}
   func removeBatch(_ id: UUID, at hostID: UUID) {}
 }
+
+private let queueIsFull = RequestFailure.overloaded(
+  "Too many lightweight transactions and serial reads are queued for this partition; retry later")
 
 @Suite struct SerialLineTests {
   @Test func aLocalTransactionIsAcknowledgedOnceItsDatacenterHasTheRows() {
@@ -194,8 +225,12 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   @Test func aLineHasAnEnd() {
     let bed = SerialBed()
     var outcomes: [Result<Bool, RequestFailure>] = []
-    for _ in 0..<4098 { bed.change({ _ in true }, done: { outcomes.append($0) }) }
-    #expect(outcomes == [.failure(.overloaded("4096 requests are queued for this partition"))])
+    // One is in a round, and 15 fit in the queue.
+    for _ in 0..<17 { bed.change({ _ in true }, valueBytes: 1 << 20, done: { outcomes.append($0) }) }
+    #expect(outcomes == [.failure(queueIsFull)])
+    #expect(bed.coordinator.inFlight == 16 && bed.coordinator.counters.serialShed == 1)
+    while !bed.waiting.isEmpty { bed.deliver() }
+    #expect(bed.coordinator.inFlight == 0 && bed.coordinator.serialQueuedBytes == 0)
   }
 
   /// Nothing that is written now would be seen beside it.
@@ -243,5 +278,164 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
     #expect(bed.coordinator.electorate("k", 1, .quorum)?.required == 3)
     bed.copies = 3
     #expect(bed.coordinator.electorate("k", 1, .serial)?.required == 2)
+  }
+}
+
+@Suite struct SerialSharingTests {
+  @Test func waitingReadsShareTheNextRoundAndNotTheRunningOne() {
+    let bed = SerialBed()
+    var counts: [Result<Int, RequestFailure>] = []
+    for _ in 0...1_000 { bed.read { counts.append($0) } }
+    bed.deliver()
+    #expect(counts == [.success(0)])
+    bed.rows = [1]
+    bed.deliver()
+    #expect(counts.dropFirst() == ArraySlice(repeating: .success(1), count: 1_000))
+    #expect(bed.asked.count == 6 && bed.coordinator.serialLines.isEmpty)
+  }
+
+  @Test func slowRoundsOfEqualReadsOverlapUpToALimit() {
+    let bed = SerialBed()
+    var answers = 0
+    for _ in 0..<500 {
+      bed.read { if $0 == .success(0) { answers += 1 } }
+      bed.pass(.milliseconds(1))
+    }
+    #expect(bed.coordinator.counters.serialReadRounds == 8)
+    for _ in 0..<2 { bed.deliver() }
+    #expect(answers == 500 && bed.coordinator.counters.serialReadRounds == 9)
+  }
+
+  @Test func readsOfOtherRowsOrLevelsRunSideBySide() {
+    let bed = SerialBed()
+    var answers = 0
+    for row in 0..<500 {
+      for level in [Consistency.serial, .localSerial] {
+        bed.read(row: row, level: level) { if $0 == .success(0) { answers += 1 } }
+      }
+    }
+    bed.deliver()
+    #expect(answers == 1_000 && bed.coordinator.counters.serialReadRounds == 1_000)
+  }
+
+  @Test func readsAndChangesTakeTurns() {
+    let bed = SerialBed()
+    var order = ""
+    func read() {
+      bed.read { _ in
+        order += "r"
+        if order.count < 8 { read() }
+      }
+    }
+    read()
+    for row in 0..<4 { bed.change({ _ in false }, row: row, done: { _ in order += "w" }) }
+    while !bed.waiting.isEmpty {
+      bed.pass(.milliseconds(1))
+      bed.deliver()
+    }
+    #expect(order == "rwrwrwrwr")
+  }
+
+  @Test func eachReadOfARoundHasItsOwnDeadline() {
+    let bed = SerialBed()
+    var outcomes: [Result<Int, RequestFailure>] = []
+    bed.read { _ in }
+    for limit in [100, 3_000] { bed.read(within: .milliseconds(limit)) { outcomes.append($0) } }
+    bed.deliver()
+    bed.pass(.milliseconds(100))
+    #expect(outcomes == [.failure(.readTimeout(.serial, received: 0, required: 2, hasData: false))])
+    bed.deliver()
+    #expect(outcomes.dropFirst() == [.success(0)])
+  }
+
+  @Test func readsAreForwardedTogetherAndStayTogetherIfTheHomeIsSilent() {
+    let bed = SerialBed()
+    bed.coordinator.avoided = [bed.localHostID]
+    var answers = 0
+    for _ in 0..<1_000 { bed.read(mayForward: true) { if $0 == .success(0) { answers += 1 } } }
+    bed.pass(.milliseconds(10))
+    bed.pass(.milliseconds(500))
+    bed.deliver()
+    #expect(answers == 1_000 && bed.forwarded.count == 2 && bed.asked.count == 6)
+  }
+
+  /// Another node's proposal is open at each look, but each time a newer one.
+  @Test func aReadWaitsForAWriterWithoutPreemptingIt() {
+    let bed = SerialBed()
+    let proposals = [1_000, 2_000].map(SerialBed.proposal)
+    for host in SerialBed.hosts { _ = bed.states[host]?.accept(proposals[0], behind: nil) }
+    var outcome: Result<Int, RequestFailure>?
+    bed.read { outcome = $0 }
+    bed.deliver()
+    #expect(outcome == nil)
+    bed.rows = [1]
+    for host in SerialBed.hosts {
+      _ = bed.states[host]?.learn(proposals[0])
+      _ = bed.states[host]?.accept(proposals[1], behind: proposals[0].ballot)
+    }
+    bed.deliver()
+    #expect(outcome == .success(1))
+    #expect(bed.states.values.allSatisfy { $0.promised == proposals[1].ballot })
+  }
+
+  @Test func aReadDoesNotPassAProposalThatMayBeChosen() {
+    let bed = SerialBed()
+    let (older, open) = (SerialBed.proposal(at: 1_000), SerialBed.proposal(at: 2_000))
+    for host in SerialBed.hosts {
+      _ = bed.states[host]?.learn(older)
+      _ = bed.states[host]?.accept(open, behind: older.ballot)
+    }
+    var outcome: Result<Int, RequestFailure>?
+    bed.read { outcome = $0 }
+    for _ in 0..<4 { bed.deliver() }
+    #expect(outcome == nil)
+  }
+
+  @Test func oneOfManyReadsFinishesAnAbandonedProposal() {
+    let bed = SerialBed()
+    let proposal = SerialBed.proposal(at: 1_000)
+    for host in SerialBed.hosts { _ = bed.states[host]?.accept(proposal, behind: nil) }
+    var answers = 0
+    for row in 0..<20 { bed.read(row: row) { if $0 == .success(0) { answers += 1 } } }
+    while bed.learned.isEmpty, !bed.waiting.isEmpty { bed.deliver() }
+    #expect(answers == 0)
+    for host in bed.learned {
+      if let accepted = bed.states[host]?.accepted { _ = bed.states[host]?.learn(accepted) }
+    }
+    bed.pass(.milliseconds(100))
+    bed.deliver()
+    #expect(answers == 20 && bed.asked.count { $0 == "accept" } == 3)
+  }
+
+  @Test func aQueueThatDrainsTooSlowlyIsOverloaded() {
+    let bed = SerialBed()
+    var failures: [RequestFailure] = []
+    func change(_ row: Int) {
+      bed.change({ _ in false }, row: row, done: { if case .failure(let failure) = $0 { failures.append(failure) } })
+    }
+    func runRounds(_ count: Int) {
+      for _ in 0..<count {
+        bed.pass(.milliseconds(70))
+        bed.deliver()
+      }
+    }
+    for row in 0..<100 { change(row) }
+    runRounds(10)
+    change(100)
+    #expect(failures == [queueIsFull], "refused as it arrives")
+    runRounds(30)
+    // 22 rounds begin within three quarters of the timeout.
+    #expect(failures == Array(repeating: queueIsFull, count: 101 - 22))
+  }
+
+  @Test func aQueueBehindSilentReplicasIsNotOverloaded() {
+    let bed = SerialBed()
+    var failures: [RequestFailure] = []
+    for row in 0..<100 {
+      bed.change({ _ in true }, row: row, done: { if case .failure(let failure) = $0 { failures.append(failure) } })
+      bed.pass(.milliseconds(50))
+    }
+    for _ in 0..<50 { bed.pass(.milliseconds(50)) }
+    #expect(failures == Array(repeating: .writeTimeout(.serial, received: 0, required: 2, .cas), count: 100))
   }
 }
