@@ -76,6 +76,7 @@ extension QueryFailure {
   }
 
   public static let externalStoreIsUnreachable = "the external store cannot be reached"
+  public static let externalStoreTimedOut = "the external store did not complete a request in time"
 
   /// Replicas are known to be down. Unlike a timeout, no client can cause that.
   public var saysReplicasAreDown: Bool {

@@ -26,7 +26,7 @@ public enum ExternalFailure: Equatable, Sendable {
     case .noSuchDatacenter: "the external store has no node in the configured datacenter"
     case .permission: "this node lacks a permission in the external store"
     case .replication: "the external store's replication cannot give a quorum"
-    case .timedOut: "the external store did not complete a request in time"
+    case .timedOut: QueryFailure.externalStoreTimedOut
     case .readOnly: "the external store is read-only while its data is being moved"
     }
   }

@@ -159,6 +159,67 @@ private final class SharingBed {
       bed.readEverywhere(maxAge: .zero, milliseconds: 20) == [3, 3, 3, 3, 3], "the parent is not waited for again")
   }
 
+  @Test func aSlowStoreGetsNoMoreReadsForMoreCallers() throws {
+    let bed = try SharingBed(3)
+    bed.store.delay = .seconds(3)
+    var answers = 0
+    for millisecond in 0..<2_000 {
+      bed.read(at: millisecond % 3, maxAge: .zero) { if $0 == 0 { answers += 1 } }
+      bed.pass(milliseconds: 1)
+    }
+    #expect(bed.store.reads <= 3 * 8)
+    bed.pass(milliseconds: 6_000)
+    #expect(answers == 2_000)
+  }
+
+  @Test func aPollJoinsAReadThatIsYoungEnough() throws {
+    let bed = try SharingBed(3)
+    bed.store.delay = .milliseconds(200)
+    var answers = 0
+    for millisecond in 0..<200 {
+      bed.read(at: millisecond % 3, maxAge: .milliseconds(500)) { if $0 == 0 { answers += 1 } }
+      bed.pass(milliseconds: 1)
+    }
+    bed.pass(milliseconds: 50)
+    #expect(answers == 200 && bed.store.reads == 1)
+  }
+
+  @Test func oneReadGoesAroundASilentParent() throws {
+    let bed = try SharingBed(2)
+    _ = bed.readEverywhere(maxAge: .zero)
+    bed.net.isSilent = true
+    var readsOfNodes: [Int] = []
+    var answers = 0
+    for node in bed.nodes.indices {
+      bed.store.reads = 0
+      for _ in 0..<30 {
+        bed.read(at: node, maxAge: .zero) { if $0 == 0 { answers += 1 } }
+        bed.pass(milliseconds: 11)
+      }
+      bed.pass(milliseconds: 500)
+      readsOfNodes.append(bed.store.reads)
+    }
+    #expect(answers == 60 && readsOfNodes.sorted() == [1, 30], "the child and the root")
+  }
+
+  @Test(arguments: [3, 1_000]) func aCallerIsAnsweredByItsDeadline(storeMilliseconds: Int) throws {
+    let bed = try SharingBed(3)
+    _ = bed.readEverywhere(maxAge: .zero)
+    bed.net.isSilent = true
+    bed.store.delay = .milliseconds(storeMilliseconds)
+    var options = SessionOptions()
+    options.deadline = bed.net.clock.now + .milliseconds(100)
+    var outcomes: [String] = []
+    for node in bed.nodes {
+      node.session.sharing(maxAge: .zero).execute("SELECT v FROM k.t", options: options) { result in
+        guard case .failure(let failure) = result else { return outcomes.append("rows") }
+        outcomes.append(failure.lacksReplicas ? "timeout" : failure.message)
+      }
+    }
+    bed.pass(milliseconds: 101)
+    #expect(outcomes == Array(repeating: storeMilliseconds < 50 ? "rows" : "timeout", count: 3))
+  }
+
   @Test func nodesThatDisagreeAboutTheTreeDoNotWaitForEachOther() throws {
     let bed = try SharingBed(6)
     for (index, node) in bed.nodes.enumerated() {

@@ -16,9 +16,15 @@ struct SharedStatement: Equatable {
   /// Nodes differ in this while a cluster moves to an external store.
   var isStoreExternal: Bool
 
-  /// How long a node waits before it reads the store itself. With Cassandra's Paxos v1, a second serial read would
-  /// abort the one that is slow.
+  /// How long a node waits for its parent before it reads the store itself. With Cassandra's Paxos v1, a second serial
+  /// read would abort the one that is slow.
   var patience: Duration { isStoreExternal && consistency.isSerial ? .seconds(2) : .milliseconds(400) }
+
+  /// What a caller gets whose deadline passes first.
+  var timeout: QueryFailure {
+    if isStoreExternal { return .request(.externalStore(QueryFailure.externalStoreTimedOut)) }
+    return .request(.readTimeout(consistency, received: 0, required: 1, hasData: false))
+  }
 
   /// Nil if the statement cannot be shared.
   var key: [UInt8]? {
