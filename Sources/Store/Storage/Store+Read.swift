@@ -137,9 +137,7 @@ extension Store {
   }
 
   private func noteDeadData(_ run: borrowing ReadRun) {
-    run.table.reads += 1
-    run.table.tombstonesPerRead +=
-      (Double(run.dead.count) - run.table.tombstonesPerRead) / Double(min(run.table.reads, 16))
+    run.table.noteRead(tombstones: run.dead.count)
     guard run.dead.count > 0 || run.dead.removable > 0 || run.dead.overdue > 0 else { return }
     let dead = run.dead
     let incarnation = run.table.incarnation
@@ -148,7 +146,8 @@ extension Store {
       compactor.onOverdue(incarnation, tokens)
     }
     let isRecurring =
-      run.table.reads >= 16 && min(dead.removable, Int(run.table.tombstonesPerRead)) >= options.recurringDeadEntries
+      run.table.reads >= 16
+      && min(dead.removable, Int(run.table.latestTombstonesPerRead)) >= options.recurringDeadEntries
     if isRecurring || dead.removable >= options.urgentDeadEntries, let first = dead.first, let last = dead.last {
       let span = KeySpan(incarnation: incarnation, first).joined(KeySpan(incarnation: incarnation, last))
       compactor.enqueue(span, isUrgent: true)

@@ -17,7 +17,9 @@ final class TableState {
   /// Reads that the row cache did not answer, and the tombstones and dead rows that they met.
   var reads: UInt64 = 0
   var tombstonesRead: UInt64 = 0
-  /// A running mean, in which about the last 16 reads count.
+  /// A running mean, in which about the last 16 reads count. Compaction reacts to it.
+  var latestTombstonesPerRead = 0.0
+  /// The same over about 256 reads, for operators: one long scan among short reads does not make a table slow.
   var tombstonesPerRead = 0.0
   /// Keys that compaction has deleted since it last had LevelDB rewrite a part of the table.
   var unrewrittenKeys = 0
@@ -91,6 +93,14 @@ public struct TableUsage: Equatable, Sendable {
   public var tombstonesRead: UInt64
   /// The mean of recent reads.
   public var tombstonesPerRead: Double
+}
+
+extension TableState {
+  func noteRead(tombstones: Int) {
+    reads += 1
+    latestTombstonesPerRead += (Double(tombstones) - latestTombstonesPerRead) / Double(min(reads, 16))
+    tombstonesPerRead += (Double(tombstones) - tombstonesPerRead) / Double(min(reads, 256))
+  }
 }
 
 extension Store {
