@@ -20,6 +20,8 @@ public struct RunReport: Sendable {
   public var figures = ""
   public var faults = 0
   var virtualSeconds = 0.0
+  /// Rounds for serial reads, counted by the processes that run at the end.
+  var serialReadRounds = 0
   public var problems: [String] = []
 
   public var hashText: String { Hex.encode(UUID(high: 0, low: hash).bytes.suffix(8)) }
@@ -59,6 +61,7 @@ public final class SimulationRun {
     if let log {
       cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug)
     }
+    if swarm.isHotRow { cluster.separateDatacenters() }
     client = cluster.makeClientWorld()
     var options = cluster.workloadOptions
     options.clients = swarm.clients
@@ -271,6 +274,8 @@ public final class SimulationRun {
     report.problems += runner.problems + cluster.problems
     report.counters = runner.counters
     report.figures = runner.figures + (drill.map { ", machines: " + $0.events.joined(separator: " ") } ?? "")
+    report.serialReadRounds = cluster.hosts.reduce(0) { $0 + Int($1.node?.coordinator.counters.serialReadRounds ?? 0) }
+    if report.swarm.isHotRow { report.figures += " in \(report.serialReadRounds) rounds" }
     report.faults = faults.counts.values.reduce(0, +)
     report.virtualSeconds = Double(cluster.simulation.now) / 1e9
     report.hash = cluster.hash

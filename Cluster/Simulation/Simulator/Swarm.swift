@@ -140,6 +140,9 @@ public struct Swarm: Sendable {
   /// Whether tombstones are purged during the run. Repairs are then frequent, and the run and its faults long.
   var isPurging: Bool { workloads.contains(WorkloadRunner.purgeWorkload) }
 
+  /// Whether the run has only the crowd of serial readers. Its datacenters are then 70 ms apart.
+  var isHotRow: Bool { workloads == [WorkloadRunner.hotRowWorkload] }
+
   /// Whether who was away gets every hint there should be.
   var promisesHints: Bool { hintBytes > 1 << 20 && hintWindowSeconds > 3_600 && !(isPurging && losesHints) }
 

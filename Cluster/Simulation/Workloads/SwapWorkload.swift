@@ -14,7 +14,7 @@ final class SwapWorkload: Workload {
   private static let restNanoseconds: Int64 = 12_000_000_000
 
   private unowned let runner: WorkloadRunner
-  private let table: String
+  let table: String
   private var history = SwapHistory()
   /// What somebody saw last.
   private var known: [Int32: Int64] = [:]
@@ -24,9 +24,11 @@ final class SwapWorkload: Workload {
   private var isMixing = false
   private var isDamaged = false
 
-  init(_ runner: WorkloadRunner) {
+  convenience init(_ runner: WorkloadRunner) { self.init(runner, table: Self.name) }
+
+  init(_ runner: WorkloadRunner, table: String) {
     self.runner = runner
-    table = "\(runner.options.keyspace).swaps"
+    self.table = "\(runner.options.keyspace).\(table)"
   }
 
   var bearsClockJumps: Bool { true }
@@ -99,12 +101,12 @@ final class SwapWorkload: Workload {
     runner.fail("a conditional write saw \(seen ?? 0), not \(expected), which was acknowledged before")
   }
 
-  private func saw(_ key: Int32, _ value: Int64?, _ span: Span) {
+  func saw(_ key: Int32, _ value: Int64?, _ span: Span) {
     history.saw(key, value, span)
     known[key] = value
   }
 
-  private func swap(_ key: Int32, _ client: WorkloadClient) async {
+  func swap(_ key: Int32, _ client: WorkloadClient) async {
     lastValue += 1
     let value = lastValue
     let old = known[key]

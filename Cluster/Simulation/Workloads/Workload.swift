@@ -35,7 +35,7 @@ var workloadTypes: [any Workload.Type] {
     RegisterWorkload.self, RowsWorkload.self, SetWorkload.self, BatchWorkload.self, PositionWorkload.self,
     EncodeWorkload.self, SchemaWorkload.self, SwapWorkload.self, LeaseWorkload.self,
     StreamWorkload.self, EndWorkload.self, CatalogWorkload.self, HomeWorkload.self, BillingWorkload.self,
-    PurgeWorkload.self, BackupWorkload.self, IndexWorkload.self, CounterWorkload.self,
+    PurgeWorkload.self, BackupWorkload.self, IndexWorkload.self, CounterWorkload.self, HotRowWorkload.self,
   ]
 }
 

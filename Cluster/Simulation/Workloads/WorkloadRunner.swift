@@ -31,6 +31,8 @@ public final class WorkloadRunner {
   public static var workloadNames: [String] { workloadTypes.map { $0.name } }
   /// The workload, and its table, whose tombstones are purged during a run.
   public static let purgeWorkload = "purges"
+  /// The workload whose datacenters are far apart.
+  public static let hotRowWorkload = "hotRow"
   /// Those that any simulated run may have.
   public static var usualWorkloads: [String] { workloadTypes.filter { $0.oneRunIn == 1 }.map { $0.name } }
 
