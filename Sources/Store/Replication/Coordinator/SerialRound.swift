@@ -14,6 +14,8 @@ final class SerialRound {
   private static let maxBytes = 1 << 20
   /// A home that has not answered by then may be down.
   private static let homePatience = Duration.milliseconds(500)
+  /// A slower answer comes from a stalled replica, not a distant one.
+  private static let maxRoundTrip = Duration.milliseconds(200)
 
   /// Never empty. A read is never added later: the replicas may have answered before it arrived.
   var jobs: [SerialJob]
@@ -33,6 +35,8 @@ final class SerialRound {
   private var ring: ReplicaMap?
   private var electorate = Electorate(voters: [], now: Requirement(total: 0))
   private var timer: TimerToken?
+  /// The longest that a replica has taken to answer.
+  private var roundTrip = Duration.zero
   private var hasSucceeded = false
   private var onEnd: ((_ hasSucceeded: Bool) -> Void)?
 
@@ -118,6 +122,7 @@ final class SerialRound {
 
   private func perform(_ directive: Proposer.Directive) {
     guard let transport = coordinator.serial else { fatalError("no way to \(directive)") }
+    let sent = coordinator.clock.now
     switch directive {
     case .prepare(let round, let ballot):
       // What became of an earlier proposal may be forgotten by then.
@@ -132,6 +137,7 @@ final class SerialRound {
           continue
         }
         transport.prepare(request, at: host) { [self] answer in
+          noteAnswer(since: sent)
           // Rows that were read further apart than the timeout may lie on either side of a purge.
           guard coordinator.clock.now <= deadline else { return step { $0.expire(into: &$1) } }
           promised(try? answer.get(), by: host, round)
@@ -147,11 +153,16 @@ final class SerialRound {
           accepted(Acceptance(isAccepted: false, promised: .none), by: host, round)
           continue
         }
-        transport.accept(request, at: host) { [self] in accepted(try? $0.get(), by: host, round) }
+        transport.accept(request, at: host) { [self] answer in
+          noteAnswer(since: sent)
+          accepted(try? answer.get(), by: host, round)
+        }
       }
     case .tell(let proposal, let hosts): tell(proposal, hosts ?? electorate.voters.map(\.hostID)) { _, _ in }
     case .pause(let duration):
-      coordinator.timers.schedule(after: duration) { [self] in
+      // A rival needs up to two round trips to finish. Proposers in different regions that retry sooner duel for long.
+      let backoff = roundTrip * (100 + coordinator.nextRandom() % 200) / 100
+      coordinator.timers.schedule(after: duration + backoff) { [self] in
         guard !isOver else { return }
         if let failure = renewElectorate(jobs[0]) { return end { fail(failure) } }
         step { $0.resume(electorate, microseconds: microseconds, into: &$1) }
@@ -162,6 +173,10 @@ final class SerialRound {
       keepLast(outcome)
       end { report(outcome) }
     }
+  }
+
+  private func noteAnswer(since sent: Instant) {
+    roundTrip = max(roundTrip, min(coordinator.clock.now - sent, Self.maxRoundTrip))
   }
 
   /// Keeps for the next change what this one has left.
