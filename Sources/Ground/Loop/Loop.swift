@@ -58,6 +58,8 @@ public struct LoopCounters: Sendable {
   private var isTimeStale = true
   private var monotonic = Instant(nanoseconds: 0)
   private var wall: Int64 = 0
+  /// Nil between turns.
+  private var turnStart: Instant?
   private var isStopped = false
   /// Whether someone looks at a condition after each turn: then a turn that did anything is not followed by a
   /// poll that blocks, since what it did may have been waited for.
@@ -157,6 +159,7 @@ public struct LoopCounters: Sendable {
     if isShutDown { return }
     counters.turns += 1
     isTimeStale = true
+    beginTurn()
     var didWork = runTimers()
     for number in mailbox.take() {
       numbers.body(of: number)?()
@@ -180,11 +183,23 @@ public struct LoopCounters: Sendable {
     let isLeft = isDirty || !deferred.isEmpty || executor.hasJobs || !dirty.isEmpty || isStopped
     setBusy(isLeft || isWatched && didWork)
     armTimer()
+    endTurn()
     if let scheduler, scheduler.shouldYield {
       scheduler.shouldYield = false
       sched_yield()
     }
     isTimeStale = true
+  }
+
+  /// A turn begins with the first socket that the poll reports, or else with `turn`.
+  func beginTurn() {
+    if turnStart == nil { turnStart = now }
+  }
+
+  private func endTurn() {
+    guard let start = turnStart else { return }
+    turnStart = nil
+    scheduler?.turns.noteTurn(from: start, to: exactNow) { Self.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) }
   }
 
   /// Instruction counts leave timers out by this function's name (`Cluster/Harness/counts.py`).
@@ -273,10 +288,12 @@ public struct LoopCounters: Sendable {
     return wall
   }
 
-  public var exactNow: Instant {
+  public var exactNow: Instant { Instant(nanoseconds: Self.nanoseconds(of: CLOCK_MONOTONIC)) }
+
+  private static func nanoseconds(of clock: clockid_t) -> Int64 {
     var time = timespec()
-    unsafe clock_gettime(CLOCK_MONOTONIC, &time)
-    return Instant(nanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
+    unsafe clock_gettime(clock, &time)
+    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
   }
 
   private func readClocks() {

@@ -331,6 +331,7 @@ import World
   }
 
   private func ready(_ status: Int32, _ ready: Int32) {
+    loop.beginTurn()
     if status < 0 {
       // libuv stops a handle whose socket has an error, and leaves it to us to ask which.
       events = 0

@@ -247,6 +247,7 @@ private final class FailedStream: ByteStream {
   private static func openReserve() -> Int32 { unsafe open("/dev/null", O_RDONLY | O_CLOEXEC) }
 
   private func acceptAll() {
+    loop.beginTurn()
     for _ in 0..<Self.maxAcceptsPerTurn {
       if unsafe poll == nil { return }
       let (socket, peer) = unsafe Wires.endpoint { host, port in unsafe cuv_accept(self.socket, host, port) }

@@ -26,6 +26,7 @@ public final class Scheduler {
   /// With 0 all work queues, and a turn runs one task.
   public var sliceNanoseconds: Int64 = 1_000_000
   public let meter = QueueMeter()
+  public let turns = TurnMeter()
   /// Set if only contended work waits. The loop then yields its core, which another node may share.
   public var shouldYield = false
 
