@@ -41,6 +41,7 @@ struct NodeMetrics {
     certificates(&lines)
     services(&lines)
     lines.queues(node.world)
+    lines.turns(node.world)
     lines.backgroundJobs(node.world.jobs)
     return lines.text
   }

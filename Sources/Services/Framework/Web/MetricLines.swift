@@ -5,28 +5,28 @@ import World
 
 /// Lines of the format, every name with `marquee_` before it, but for those of the process.
 public struct MetricLines {
-  public private(set) var text = ""
+  /// The end of each bucket's labels, up to its value.
+  private static let bucketEnds = Distribution().counts.indices.map { bucket in
+    let edge = Distribution.upperEdge(of: bucket).map { "\(Double($0) / 1_000_000)" } ?? "+Inf"
+    return Array(",le=\"\(edge)\"} ".utf8)
+  }
+
+  private var writer = ByteWriter()
 
   public init() {}
 
+  public var text: String { String(decoding: writer.bytes, as: UTF8.self) }
+
   public mutating func family(_ name: String, _ type: String, _ help: String) {
-    text += "# HELP marquee_\(name) \(help)\n# TYPE marquee_\(name) \(type)\n"
+    for part in ["# HELP marquee_", name, " ", help, "\n# TYPE marquee_", name, " ", type, "\n"] {
+      writer.append(utf8: part)
+    }
   }
 
   public mutating func sample(_ name: String, labels: KeyValuePairs<String, String> = [:], _ value: String) {
-    sample(name, Self.inner(labels), value)
-  }
-
-  private mutating func sample(_ name: String, _ inner: String, _ value: String) {
-    text += "marquee_\(name)\(inner.isEmpty ? "" : "{\(inner)}") \(value)\n"
-  }
-
-  /// Names of tables and members come from others.
-  private static func inner(_ labels: KeyValuePairs<String, String>) -> String {
-    labels.map { label in
-      let value = label.value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
-      return "\(label.key)=\"\(value)\""
-    }.joined(separator: ",")
+    writer.append(series: name, labels)
+    writer.append(labels.isEmpty ? " " : "} " as StaticString)
+    writer.append(lineEnd: value)
   }
 
   public mutating func counter(_ name: String, _ help: String, _ value: UInt64) {
@@ -67,7 +67,7 @@ public struct MetricLines {
   }
 
   private mutating func process(_ name: String, _ type: String, _ help: String, _ value: String) {
-    text += "# HELP process_\(name) \(help)\n# TYPE process_\(name) \(type)\nprocess_\(name) \(value)\n"
+    writer.append(utf8: "# HELP process_\(name) \(help)\n# TYPE process_\(name) \(type)\nprocess_\(name) \(value)\n")
   }
 
   /// A whole family of quantiles in microseconds; each is its bucket's upper edge.
@@ -86,21 +86,55 @@ public struct MetricLines {
     sample("\(name)_count", "\(distribution.total)")
   }
 
-  /// One series of a histogram's family.
+  /// One series of a histogram's family. It needs at least one label.
   /// - Parameter isCoarse: with one bucket for each power of two in place of two.
   public mutating func histogram(
     _ name: String, _ labels: KeyValuePairs<String, String>, _ distribution: Distribution, isCoarse: Bool = false
   ) {
-    let inner = Self.inner(labels)
+    var start = ByteWriter()
+    start.append(series: "\(name)_bucket", labels)
     var total: UInt64 = 0
     for (bucket, count) in distribution.counts.enumerated() {
       total += count
       if isCoarse, bucket % 2 == 1, bucket < distribution.counts.count - 1 { continue }
-      let edge = Distribution.upperEdge(of: bucket).map { "\(Double($0) / 1_000_000)" } ?? "+Inf"
-      sample("\(name)_bucket", "\(inner),le=\"\(edge)\"", "\(total)")
+      writer.append(start.bytes)
+      writer.append(Self.bucketEnds[bucket])
+      writer.append(lineEnd: String(total))
     }
-    sample("\(name)_sum", inner, "\(Double(distribution.sumMicroseconds) / 1_000_000)")
-    sample("\(name)_count", inner, "\(total)")
+    sample("\(name)_sum", labels: labels, "\(Double(distribution.sumMicroseconds) / 1_000_000)")
+    sample("\(name)_count", labels: labels, "\(total)")
+  }
+}
+
+extension ByteWriter {
+  /// A sample's name and labels, without the closing brace.
+  fileprivate mutating func append(series name: String, _ labels: KeyValuePairs<String, String>) {
+    append("marquee_" as StaticString)
+    append(utf8: name)
+    for (index, label) in labels.enumerated() {
+      uint8(UInt8(ascii: index == 0 ? "{" : ","))
+      append(utf8: label.key)
+      append("=\"" as StaticString)
+      append(labelValue: label.value)
+      uint8(UInt8(ascii: "\""))
+    }
+  }
+
+  /// Names of tables and members come from others.
+  private mutating func append(labelValue value: String) {
+    func isPlain(_ byte: UInt8) -> Bool {
+      byte != UInt8(ascii: "\\") && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\n")
+    }
+    if value.allBytes(isPlain) { return append(utf8: value) }
+    for byte in value.utf8 {
+      if !isPlain(byte) { uint8(UInt8(ascii: "\\")) }
+      uint8(byte == UInt8(ascii: "\n") ? UInt8(ascii: "n") : byte)
+    }
+  }
+
+  fileprivate mutating func append(lineEnd value: String) {
+    append(utf8: value)
+    uint8(UInt8(ascii: "\n"))
   }
 }
 
@@ -116,6 +150,24 @@ extension MetricLines {
       for priority in queue == .passwords ? [.starting] : Priority.allCases {
         let seconds = meter.longestWait(in: queue, priority, now: world.clock.now) / .seconds(1)
         sample("queue_delay_seconds", labels: ["queue": "\(queue)", "priority": priority.name], "\(seconds)")
+      }
+    }
+  }
+
+  public mutating func turns(_ world: World) {
+    let meter = world.scheduler.turns
+    family(
+      "event_loop_turn_seconds", "histogram",
+      "Turns of the event loop: the elapsed time of all (wall), and the CPU time of those of 2 ms or more (cpu).")
+    for measure in TurnMeter.Measure.allCases {
+      histogram("event_loop_turn_seconds", ["clock": "\(measure)"], meter.distribution(measure))
+    }
+    let longest = "event_loop_longest_turn_seconds"
+    family(longest, "gauge", "The event loop's lag: its longest turn in the last five seconds or the last minute.")
+    for measure in TurnMeter.Measure.allCases {
+      for (window, seconds) in ["5s": 5, "1m": 60] as KeyValuePairs<String, Int64> {
+        let turn = meter.longestTurn(measure, seconds: seconds, now: world.clock.now)
+        sample(longest, labels: ["clock": "\(measure)", "window": window], "\(turn / .seconds(1))")
       }
     }
   }
