@@ -32,6 +32,10 @@ CASES = {
         'marquee_queue_delay_seconds,priority="streaming"': ((0.1, 0), ONE),
         'marquee_queue_delay_seconds,priority="background"': (ONE, ONE),
     },
+    "EventLoopLag": {
+        'marquee_event_loop_longest_turn_seconds,clock="wall",window="1m"': ((0.05, 0), (2, 0)),
+        'marquee_event_loop_longest_turn_seconds,clock="cpu",window="1m"': ((0.01, 0), (0.01, 0)),
+    },
     "EmailLate": {"marquee_email_late_seconds": ((60, 0), NOW)},
     "EmailFailing": {"marquee_emails_deferred_total": (RISING, RISING), "marquee_emails_sent_total": (NOW, SETTLED)},
     "EmailDropped": {'marquee_emails_dropped_total,reason="expired"': (SETTLED, RISING)},
@@ -108,6 +112,10 @@ def shedding(priority, values):
     return {responses("home", 200): "0+1000x120", f'marquee_shed_requests_total,priority="{priority}"': values}
 
 
+def longest_turns(values):
+    return {'marquee_event_loop_longest_turn_seconds,clock="wall",window="1m"': values.strip()}
+
+
 # Two hours of one node, in promtool's notation, and all the alerts that fire at any time in them.
 TIMELINES = {
     "starts fail": (failing("playbackManifest", "_x100 500+500x20"), ["ViewersFailing"]),
@@ -134,6 +142,8 @@ TIMELINES = {
     "pages are shed": (shedding("browsing", "_x100 100+100x20"), ["SheddingViewers", "Overloaded"]),
     "pages are shed for a minute": (shedding("browsing", "0x100 500x19"), []),
     "background work is shed": (shedding("background", "0+100x120"), []),
+    "the loop stalls every third minute": (longest_turns("2 0 0 " * 40), ["EventLoopLag"]),
+    "the loop stalls at the start and once more": (longest_turns("5 5 0x58 5 5 0x57"), []),
     "the canary's budget outlasts a restart": (canary("0+3x59 0+3x60"), ["ErrorBudgetSpent"]),
     "downtime spends the canary's budget": (canary("0x120", up="1x59 0x9 1x50"), ["ErrorBudgetSpent", "NodeDown"]),
 }

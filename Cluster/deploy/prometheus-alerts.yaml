@@ -289,6 +289,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps rejecting requests as overloaded."
           runbook: runbook.md#the-cluster-is-overloaded
+      # In more than three of 15 minutes, one turn of the loop has held up all requests for a quarter of a second.
+      - alert: MarqueeEventLoopLag
+        expr: quantile_over_time(0.8, marquee_event_loop_longest_turn_seconds{clock="wall", window="1m"}[15m]) > 0.25
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The event loop of {{ $labels.instance }} keeps stalling for {{ $value | humanizeDuration }}."
+          runbook: runbook.md#the-event-loop-stalls
       - alert: MarqueeEmailDropped
         expr: increase(marquee_emails_dropped_total{reason="expired"}[1h]) > 0
         labels: {severity: ticket}
