@@ -14,6 +14,8 @@ final class Quality {
   /// A day less than events are kept, so that no hour is counted again after some of its events have expired.
   static let backlogHours: Int64 = 6 * 24
   private static let pageRows = 200
+  /// So few hours are read one by one. Listing them asks every token range.
+  private static let maxUnlistedHours: Int64 = 48
   private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
   private static let insertEdgeSums = insert(
     into: "marquee.playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
@@ -155,7 +157,7 @@ final class Quality {
   func sums(by group: String, hours: Int64, of credit: Credit?) async throws -> [String: QualitySums] {
     let table = group == "edge" ? "marquee.playback_quality_by_edge" : "marquee.playback_quality"
     var sums: [String: QualitySums] = [:]
-    for hour in (0..<hours).map({ Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }) {
+    for hour in try await hoursToRead(last: hours) {
       try await session.scan(
         "SELECT * FROM \(table) WHERE hour = ?" + (credit == nil ? "" : " AND video_id >= ? AND video_id < ?"),
         [hour.value] + (credit.map { [.text($0.id), .text($0.end)] } ?? []), pageRows: Self.pageRows,
@@ -171,6 +173,24 @@ final class Quality {
       }
     }
     return sums
+  }
+
+  /// The last hours, without those that are known to be empty. An hour with sums by edge has the other sums too.
+  ///
+  /// It lists the table's hours only if the oldest hour is empty, as on a young or quiet service. On a busy one, the
+  /// list would save nothing, and would scan many expired rows.
+  private func hoursToRead(last count: Int64) async throws -> [Hour] {
+    let hours = (0..<count).map { Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }
+    guard count > Self.maxUnlistedHours, let oldest = hours.last else { return hours }
+    let probe = "SELECT hour FROM marquee.playback_quality WHERE hour = ? LIMIT 1"
+    guard try await session.execute(probe, [oldest.value]).isEmpty else { return hours }
+    var stored: Set<Hour> = []
+    let list = "SELECT DISTINCT hour FROM marquee.playback_quality"
+    try await session.scan(list, pageRows: Self.pageRows, spawner: world.spawner) { rows in
+      for row in rows { stored.insert(Hour(atMilliseconds: try row.required("hour"))) }
+      return stored.count < hours.count
+    }
+    return stored.count < hours.count ? hours.filter(stored.contains) : hours
   }
 }
 
