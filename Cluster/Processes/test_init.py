@@ -131,6 +131,15 @@ def test_services_and_the_balancer_need_no_edited_file(directory):
     assert all((operator / name).read_text().strip() in vcl for name in ("cdn-key", "cdn-origin-secret"))
 
 
+def test_a_secret_file_may_have_one_mebibyte(directory):
+    options = [*PUBLIC, "--mail-url", "smtp://mail.example.org", "--mail-from", "tv@example.org", "--mail-user", "tv"]
+    options += ["--mail-password-file", "password"]
+    (directory / "password").write_text("correct horse".ljust(2**20 + 1, "\n"))
+    assert "1 MiB" in marquee(directory, "init", *options, status=1)
+    (directory / "password").write_text("correct horse".ljust(2**20, "\n"))
+    marquee(directory, "init", *options)
+
+
 def test_init_refuses_a_public_certificate_that_cannot_work(directory):
     for name in ("tv.example.org", "other.example.org"):
         command = ["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-subj", f"/CN={name}"]

@@ -29,7 +29,6 @@ struct ServiceOptions {
 
   private static let varnishFile = "varnish.vcl"
   private static let originSecretFile = "cdn-origin-secret"
-  private static let maxSecretBytes = 64 << 10
   private static let options = [
     Option("--billing", "PROVIDER", key: "billing.provider", "The payment provider: stripe, or test for a rehearsal."),
     Option("--stripe-key-file", "FILE", key: "billing.key_file", needs: "--billing", "Stripe's secret key."),
@@ -98,7 +97,7 @@ struct ServiceOptions {
   /// As UTF-8, however it was saved.
   static func text(ofSecret path: String, option: String) throws(CommandFailure) -> String {
     let bytes: [UInt8]
-    do { bytes = try Files.unmarked(path, maxBytes: maxSecretBytes) } catch {
+    do { bytes = try Files.unmarked(path, maxBytes: SecretFile.maxBytes) } catch {
       // The value may be the secret itself.
       throw CommandFailure(
         "\(option) must name a file with the secret: \((error as? FileFailure)?.reason ?? "\(error)")")

@@ -5,7 +5,7 @@ import Text
 
 public enum SecretFile {
   public static let minKeyCharacters = 32
-  private static let maxBytes = 1 << 20
+  public static let maxBytes = 1 << 20
 
   /// A password or an API key, also if it was saved with a byte order mark or as UTF-16.
   public static func firstLine(at path: String) throws -> [UInt8] {
