@@ -65,6 +65,10 @@ final class FigureService: Service {
     ]
   }
 
+  func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    options.compressedOperations.insert("figures")
+  }
+
   func start() {
     let interval = RequestHistory.sampleMilliseconds
     // A timer may fire a little early by the wall clock.

@@ -39,8 +39,7 @@ public final class PageService: Service {
     let pages = SiteFiles.embedded.pagePaths.map { path in
       let isPublic = Self.publicPaths.contains(path)
       return Route(
-        .get, path, access: .open,
-        operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
+        .get, path, access: .open, operation: Self.operation(ofPage: path),
         summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .html
       ) { request in
         // Without the store, the app still has to load and explain that.
@@ -54,6 +53,11 @@ public final class PageService: Service {
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
     if listener == .api { options.missing = missing }
+    options.compressedOperations.formUnion(SiteFiles.embedded.pagePaths.map(Self.operation(ofPage:)))
+  }
+
+  private static func operation(ofPage path: String) -> String {
+    "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_")
   }
 
   /// For a browser at a URL that has no route.

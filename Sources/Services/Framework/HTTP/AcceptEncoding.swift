@@ -3,7 +3,10 @@
 extension RequestHead {
   /// Whether the client lists gzip, or else `*`, with a weight above zero.
   public var acceptsGzip: Bool {
-    let codings = values(of: "accept-encoding").flatMap { $0.split(separator: ",") }.map { member in
+    let values = values(of: "accept-encoding")
+    // What browsers send.
+    if values.first?.utf8.starts(with: "gzip,".utf8) == true { return true }
+    let codings = values.flatMap { $0.split(separator: ",") }.map { member in
       member.lowercased().filter { !$0.isWhitespace }.split(separator: ";")
     }
     let match = codings.first { $0.first == "gzip" } ?? codings.first { $0.first == "*" }

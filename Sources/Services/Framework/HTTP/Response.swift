@@ -28,12 +28,17 @@ public struct ResponseHead: Sendable {
 
   /// Replaces the fields of this name.
   public mutating func set(_ name: String, _ value: String) {
-    own.removeAll { $0.name.lowercased() == name.lowercased() }
+    own.removeAll { Self.isSame($0.name, name) }
     add(name, value)
   }
 
   public func value(of name: String) -> String? {
-    fields.first { $0.name.lowercased() == name.lowercased() }?.value
+    fields.first { Self.isSame($0.name, name) }?.value
+  }
+
+  private static func isSame(_ name: String, _ other: String) -> Bool {
+    name.utf8.count == other.utf8.count
+      && name.utf8.elementsEqual(other.utf8) { $0.asciiLowercased == $1.asciiLowercased }
   }
 
   fileprivate func writeFields(to writer: inout ByteWriter) {

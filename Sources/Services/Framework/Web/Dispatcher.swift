@@ -67,6 +67,9 @@ public struct DispatcherOptions {
   /// Notes what is changed.
   public var audit: AuditService?
   public var recording = RecordingOptions()
+  /// The GET operations whose responses are compressed. None of them may ever carry a secret, such as a token or a
+  /// signed URL. Their ETags become weak, which is of no use for If-Match.
+  public var compressedOperations: Set = ["metrics", "openAPI", "viewerOpenAPI"]
   fileprivate var refusals: [() -> Problem?] = []
   /// The node's own refusal. It comes before a token or a pass is checked.
   public var gate: ((RequestHead, Route) -> WebResponse?)?
@@ -100,6 +103,7 @@ public final class Dispatcher {
   private let options: DispatcherOptions
   private let recorder: RequestRecorder
   private let admission: Admission
+  private let compressor: ResponseCompressor
   /// Made once, because an overloaded node sends it thousands of times a second.
   private lazy var shedResponse = completed(shed(Admission.refusal))
   private var rates: RequestRates?
@@ -120,6 +124,7 @@ public final class Dispatcher {
     spawner = world.spawner
     timeUUIDs = world.timeUUIDs
     admission = Admission(world: world)
+    compressor = ResponseCompressor(operations: options.compressedOperations, workers: world.workers)
     recorder = RequestRecorder(options.recording, authorization: authorization, world: world, logger: logger)
   }
 
@@ -229,6 +234,7 @@ public final class Dispatcher {
       admitted.context.thrown = error
       response = Problem(error).response
     }
+    if compressor.applies(to: admitted.route) { await compressor.compress(&response, for: head, of: admitted.route) }
     if admitted.isAudited {
       await options.audit?.note(request, of: admitted.route, status: response.head.status)
     }
