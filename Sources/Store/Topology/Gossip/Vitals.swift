@@ -74,6 +74,8 @@ public struct Vitals: Equatable, Sendable {
   public var isLoopSlow = false
   public var isLogBlocked = false
   public var lacksExternalStore = false
+  /// It is not ready for viewers yet.
+  public var isStarting = false
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -93,14 +95,15 @@ extension Vitals: ByteCodable {
     for seconds in [recovery.repairedSeconds, recovery.hintSeconds, recovery.batchSeconds] { writer.seconds(seconds) }
     writer.varint(recovery.loss)
     writer.varint(recovery.acknowledgedLoss)
-    let hasNotices = lastCrashSeconds != 0 || disk != .working || isLoopSlow || isLogBlocked || lacksExternalStore
+    let flags = [isLoopSlow, isLogBlocked, lacksExternalStore] + (isStarting ? [true] : [])
+    let hasNotices = lastCrashSeconds != 0 || disk != .working || flags.contains(true)
     guard endpoints != Endpoints() || hasNotices else { return }
     writer.lengthPrefixed(endpoints.driverAddress)
     writer.uint16(endpoints.mediaPort)
     guard hasNotices else { return }
     writer.seconds(lastCrashSeconds)
     writer.uint8(disk.rawValue)
-    for flag in [isLoopSlow, isLogBlocked, lacksExternalStore] { writer.flag(flag) }
+    for flag in flags { writer.flag(flag) }
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -125,5 +128,7 @@ extension Vitals: ByteCodable {
     isLoopSlow = try reader.flag()
     isLogBlocked = try reader.flag()
     lacksExternalStore = try reader.flag()
+    if reader.isAtEnd { return }
+    isStarting = try reader.flag()
   }
 }

@@ -173,6 +173,10 @@ public final class Membership {
   /// Whether members that seem away may only be starting, or slow to answer a node that has just started.
   public var isUnsure: Bool { !unheard.isEmpty && world.clock.now < started + Self.settleTimeout * 2 }
 
+  /// Whether a member has answered this node's connection, but has made none of its own since this node started. Its
+  /// gossip would arrive on that one. It may still have this node's old IP address, and counts this node as down.
+  public var isUnreached: Bool { unheard.contains { peers.isConnected($0) && metadata.snapshot.member($0) != nil } }
+
   /// Who had a living node's address will neither answer nor refuse a connection.
   private func judgeGhosts(of living: Member) {
     let ghosts = metadata.snapshot.members.filter { $0.hostID != living.hostID && $0.hasAddress(of: living) }

@@ -182,7 +182,11 @@ public final class Peers {
   public var linkCount: Int { links.count }
   /// Bytes waiting to be sent.
   public var queuedBytes: Int { links.values.reduce(0) { $0 + $1.queuedBytes } }
-  public func isConnected(_ hostID: UUID) -> Bool { linkOf[0][hostID]?.isReady ?? false }
+  /// Not if another node answers at its address.
+  public func isConnected(_ hostID: UUID) -> Bool {
+    linkOf[0][hostID].map { $0.isReady && $0.hostID == hostID } ?? false
+  }
+
   public func hasLostConnection(to hostID: UUID) -> Bool { linkOf[0][hostID]?.trouble != nil }
 
   /// The age of the oldest request that a node has not answered, apart from the bulk lane.

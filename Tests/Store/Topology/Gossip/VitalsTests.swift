@@ -22,6 +22,8 @@ import Testing
     #expect(try read(vitals.encoded) == vitals)
     vitals.lastCrashSeconds = 5
     vitals.disk = .stalled
+    #expect(try read(vitals.encoded) == vitals)
+    vitals.isStarting = true
     #expect(try read(vitals.encoded + [1, 2, 3]) == vitals)
     #expect(codingProblem(of: vitals, isSelfContained: false) == nil)
   }
