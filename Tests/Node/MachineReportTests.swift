@@ -17,9 +17,9 @@ import Testing
     }
   }
 
-  private func obstacles(_ members: [Member], _ placement: Placement, change: (inout RingReport) -> Void = { _ in })
-    -> [[String]]
-  {
+  private func obstacles(
+    _ members: [Member], _ placement: Placement, starting: [Int] = [], change: (inout RingReport) -> Void = { _ in }
+  ) -> [[String]] {
     let lines = members.map {
       RingReport.Line(
         address: $0.address, hostID: "\($0.hostID)", datacenter: $0.datacenter, rack: $0.rack, isUp: true,
@@ -28,7 +28,8 @@ import Testing
     var ring = RingReport(clusterName: "c", schemaEpoch: 1, lines: lines)
     change(&ring)
     let map = TokenRing(members: members).replicaMap(placement)
-    return MachineReport(ring, keyspaces: [("k", map)]) { _ in 4 }.machines.map(\.obstacles)
+    return MachineReport(ring, keyspaces: [("k", map)], starting: starting.map { lines[$0] }) { _ in 4 }
+      .machines.map(\.obstacles)
   }
 
   @Test func aMachineCanStopIfReplicasFollowRacks() {
@@ -50,6 +51,11 @@ import Testing
     let wait = ["keyspace k would lose LOCAL_QUORUM: first bring back a0"]
     let found = obstacles(both, .networkTopology(["a": 3, "b": 3])) { $0.lines[0].isUp = false }
     #expect(found == [[], wait, wait, [], [], []])
+  }
+
+  @Test func whileANodeStartsOnlyItsOwnMachineCanStop() {
+    let wait = ["wait for the start of a2"]
+    #expect(obstacles(members(machines: 3), .networkTopology(["a": 3]), starting: [2]) == [wait, [], wait])
   }
 
   @Test func movesAndMissedWritesAreWaitedFor() {

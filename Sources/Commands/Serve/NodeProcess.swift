@@ -20,7 +20,7 @@ import World
 
 enum NodeProcess {
   /// Requests under way get so long when the node stops; then it stops all the same.
-  private static let stopTimeout = Duration.seconds(15)
+  private static let stopTimeout = Duration.seconds(25)
 
   /// Runs a node until SIGTERM or SIGINT; returns the exit status.
   /// - Parameters:

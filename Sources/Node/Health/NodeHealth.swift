@@ -49,6 +49,7 @@ final class NodeHealth {
     logLines.sample((node.log.sink as? any AdjustableLogSink)?.backlogProgress)
     loop.sample(node.world.clock.now)
     chooseAvoided()
+    node.services?.tick()
   }
 
   func describe(in vitals: inout Vitals) {
@@ -56,6 +57,7 @@ final class NodeHealth {
     vitals.isLoopSlow = loop.isSlow
     vitals.isLogBlocked = logLines.isStalled
     vitals.lacksExternalStore = externalStore?.lacksQuorum == true
+    vitals.isStarting = node.services?.isStarting == true
   }
 
   var isClockWrong: Bool { node.refusedSkewMicroseconds != nil }
@@ -87,12 +89,13 @@ final class NodeHealth {
     return syncs.isStalled ? .stalled : .working
   }
 
-  /// Whether it can reach a quorum and is not impaired. If not, another node may serve a client better.
-  var isPreferred: Bool {
+  var hasQuorum: Bool {
     followQuorum()
-    let hasQuorum = externalStore.map { !$0.lacksQuorum } ?? reachesMajority
-    return hasQuorum && (avoided.isEmpty || !avoided.contains(node.metadata.snapshot.localHostID))
+    return externalStore.map { !$0.lacksQuorum } ?? reachesMajority
   }
+
+  /// Whether it can reach a quorum and is not impaired. If not, another node may serve a client better.
+  var isPreferred: Bool { hasQuorum && (avoided.isEmpty || !avoided.contains(node.metadata.snapshot.localHostID)) }
 
   /// For how long some of the services' strong data has had too few live replicas; nil while all of it has a quorum.
   var outageAge: Duration? {

@@ -17,6 +17,8 @@ import World
 public final class NodeServices {
   /// Connections that are still busy get so long when the node stops.
   private static let drainTimeout = Duration.seconds(5)
+  /// The same with `listen.drain_s`: a request that a balancer sent last still gets the whole time of any request.
+  private static let balancedDrainTimeout = Duration.seconds(15)
 
   private let node: Node
   private let host: NodeHost
@@ -94,9 +96,9 @@ public final class NodeServices {
     let configuration = node.configuration
     var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
     options.publicOrigins = PublicOrigins(configuration.proxy)
-    let health = HealthGate(health: node.health)
+    let health = HealthGate(node: node, readiness: readiness)
     let healthRefusal = kind == .api ? health.publicRefusal : health.adminRefusal
-    options.gate = { gate.refusal(of: $1) ?? healthRefusal($0, $1) }
+    options.gate = { healthRefusal($0, $1) ?? gate.refusal(of: $1) }
     let isBehindProxy = kind == .api && configuration.proxy.publicOrigin != nil
     options.hold = { route in
       try await gate.hold(route)
@@ -112,6 +114,12 @@ public final class NodeServices {
 
   /// Whether a service has something that must go to other nodes before this one leaves.
   var isOwing: Bool { gate.isOwing }
+
+  /// Whether the node is going to serve viewers, and is not ready yet.
+  var isStarting: Bool { readiness.isStarting && gate.hasKeyspace }
+
+  /// Once a second.
+  func tick() { readiness.updateStartup() }
 
   /// Ends the services as the node leaves. Operators are answered until the end.
   func retire(completion: @escaping () -> Void) { stop([api], completion) }
@@ -169,7 +177,8 @@ public final class NodeServices {
         completion()
       }
     }
-    let timer = node.world.timers.schedule(after: Self.drainTimeout, finish)
+    let timeout = node.configuration.proxy.drainSeconds > 0 ? Self.balancedDrainTimeout : Self.drainTimeout
+    let timer = node.world.timers.schedule(after: timeout, finish)
     let finishOne = { [node] in
       left -= 1
       if left == 0 {

@@ -13,6 +13,7 @@ final class Readiness {
   private let services: [any Service]
   private let gate: ServiceGate
   private let holdUntil: Instant
+  private var startup: Startup
   var isDraining = false
 
   init(node: Node, services: [any Service], gate: ServiceGate) {
@@ -20,6 +21,20 @@ final class Readiness {
     self.node = node
     self.services = services
     holdUntil = node.world.clock.now + Self.maxHold
+    startup = Startup(now: node.world.clock.now)
+  }
+
+  var isStarting: Bool {
+    updateStartup()
+    return !startup.isComplete
+  }
+
+  /// At least once a second, so that a start ends even if nobody asks.
+  func updateStartup() {
+    guard !startup.isComplete else { return }
+    startup.update(
+      isLoaded: node.isServing && services.allSatisfy(\.isReady) && gate.problem == nil,
+      isUnreached: node.membership.isUnreached, hasQuorum: node.health.hasQuorum, now: node.world.clock.now)
   }
 
   private var obstacle: String? {
@@ -27,11 +42,13 @@ final class Readiness {
     if let problem = gate.problem { return problem.text }
     if !node.isServing { return "The node is starting, joining or leaving." }
     if node.health.isClockWrong { return "Its clock is too far from the other nodes'." }
-    return services.allSatisfy(\.isReady)
-      ? nil : "The catalogue is not loaded. A new cluster needs marquee schema apply."
+    if !services.allSatisfy(\.isReady) {
+      return "The catalogue is not loaded. A new cluster needs marquee schema apply."
+    }
+    return isStarting ? "Another node cannot connect to this one yet. marquee status on that node says so." : nil
   }
 
-  /// A balancer without active checks, such as nginx, sends requests as soon as the port is open. They wait here.
+  /// A balancer sends requests to a starting node if it has no other, or no health checks. They wait here.
   func hold(_ route: Route) async throws {
     guard node.world.clock.now < holdUntil, route.access != .node, route.operation != "health" else {
       return

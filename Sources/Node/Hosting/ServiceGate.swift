@@ -51,8 +51,11 @@ final class ServiceGate {
   /// Whether a service has something that must go to other nodes before this one leaves. Without the keyspace, only one
   /// with `independentJobs` has ever worked.
   var isOwing: Bool {
-    services.contains { $0.isOwing && (keeper.standing != .absent || !$0.independentJobs.isEmpty) }
+    services.contains { $0.isOwing && (hasKeyspace || !$0.independentJobs.isEmpty) }
   }
+
+  /// False in a cluster that is used only by CQL, whose nodes never load a catalogue.
+  var hasKeyspace: Bool { keeper.standing != .absent }
 
   func start() {
     isStartDue = true

@@ -36,8 +36,12 @@ public struct MachineReport: APIObject, Sendable {
 extension MachineReport {
   /// - Parameters:
   ///   - keyspaces: those that have tables.
+  ///   - starting: the nodes that are up, but not ready for viewers yet.
   ///   - level: the newest feature level that a node is known to support.
-  init(_ ring: RingReport, keyspaces: [(name: String, map: ReplicaMap)], level: (RingReport.Line) -> Int?) {
+  init(
+    _ ring: RingReport, keyspaces: [(name: String, map: ReplicaMap)], starting: [RingReport.Line] = [],
+    level: (RingReport.Line) -> Int?
+  ) {
     self.init()
     let serving = Set(ring.lines.filter { $0.isUp && $0.rows == .whole }.map(\.hostID))
     // Keyspaces with the same replication share a map.
@@ -64,6 +68,8 @@ extension MachineReport {
       if let movement = ring.movement { machine.obstacles.append("wait for the topology change: \(movement)") }
       let others = behind.filter { $0.machine != rack }
       if !others.isEmpty { machine.obstacles.append("wait until missed writes have reached \(NodeNames(others).text)") }
+      let unready = starting.filter { $0.machine != rack }
+      if !unready.isEmpty { machine.obstacles.append("wait for the start of \(NodeNames(unready).text)") }
       return machine
     }
   }
@@ -95,7 +101,9 @@ extension Node {
   var machineReport: MachineReport {
     let keyspaces = metadata.snapshot.schema.keyspaces.values.filter { !$0.tables.isEmpty }.map(\.name).sorted()
     let maps = keyspaces.compactMap { name in metadata.replicaMap(keyspace: name).map { (name: name, map: $0) } }
-    return MachineReport(ringReport, keyspaces: maps) { line in
+    let ring = ringReport
+    let starting = ring.lines.filter { UUID($0.hostID).flatMap(membership.vitals.vitals(of:))?.isStarting == true }
+    return MachineReport(ring, keyspaces: maps, starting: starting) { line in
       guard line.isUp, let hostID = UUID(line.hostID) else { return nil }
       return peers.agreedLevel(with: hostID).map { Int($0.number) }
     }
