@@ -7,11 +7,12 @@ import shutil
 import ssl
 import subprocess
 import urllib.request
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 import pytest
 from cluster import MARQUEE, ROOT, TOOLS, address, request, wait_until
+from deployment import Deployment
 from harness import running_cluster
 from memory_cap import capped_memory
 from private_network import CLONE_NEWNS, LIBC, checked
@@ -57,6 +58,17 @@ def test_the_kubernetes_files_fit_the_schemas(directory):
     assert not is_valid(wrong)
 
 
+def test_a_forwarded_port_reaches_the_console_and_the_desk(directory):
+    """`kubectl port-forward` connects to the pod's 127.0.0.1."""
+    (command,) = re.findall(r"(?m)^sed .*", (ROOT / "Cluster" / "docs" / "containers.md").read_text())
+    with closing(Deployment(directory / "marquee-cluster", [[address(2)]], ["--names", "localhost"])) as cluster:
+        subprocess.run(["sh", "-c", command], cwd=directory, check=True)
+        cluster.start(*cluster.nodes)
+        context = ssl.create_default_context(cafile=cluster.operator / "ca.pem")
+        for page in ("console", "desk"):
+            assert urllib.request.urlopen(f"https://localhost:10000/{page}", context=context).status == 200
+
+
 def pod_template():
     script = "import json, sys, yaml; json.dump(list(yaml.safe_load_all(sys.stdin)), sys.stdout)"
     documents = json.loads(subprocess.check_output([CLOUD / "python", "-c", script], input=FILE.read_bytes()))
@@ -90,12 +102,13 @@ def test_pods_run_as_their_numeric_user_and_stay_ready_without_a_quorum(director
     directory.chmod(0o755)
     binary = shutil.copy(MARQUEE, directory)
 
-    def run(number, words):
+    def run(number, words, program=binary):
         def expanded(text):
             return text.replace("$(POD)", f"marquee-{number}").replace("/etc/marquee", str(directory / "etc"))
 
         variables = {one["name"]: expanded(one["value"]) for one in container["env"] if "value" in one}
-        command = [binary, *map(expanded, words)]
+        variables["PATH"] = f"{directory}:/usr/bin:/bin"
+        command = [program, *map(expanded, words)]
         return subprocess.Popen(command, env=variables, user=user, group=user, extra_groups=[], cwd="/")
 
     def passes(number, probe):
@@ -134,6 +147,20 @@ def test_pods_run_as_their_numeric_user_and_stay_ready_without_a_quorum(director
         wait_until(lambda: run(0, ["schema", "apply"]).wait() == 0, 120, "the schema is applied from a pod")
         wait_until(lambda: all(passes(number, "readinessProbe") for number in range(3)), 180, "the pods are ready")
         wait_until(has_quorum, 60, "the first pod has a quorum")
+
+        shell, *script = container["lifecycle"]["preStop"]["exec"]["command"]
+        assert run(0, script, shell).wait(120) == 0
+        pods[2].kill()
+        wait_until(lambda: run(0, ["upgrade", "check", names[0]]).wait() == 1, 60, "the first pod misses the last")
+        hook = stack.enter_context(run(0, script, shell))
+        stack.callback(hook.kill)
+        assert run(2, script, shell).wait(120) == 0, "a node that does not answer is not waited for"
+        with pytest.raises(subprocess.TimeoutExpired):
+            hook.wait(5)
+        pods[2] = stack.enter_context(run(2, container["args"]))
+        stack.callback(pods[2].kill)
+        assert hook.wait(180) == 0 and passes(2, "readinessProbe")
+
         for process in pods[1:]:
             process.kill()
         wait_until(lambda: not has_quorum(), 60, "it has lost its quorum")

@@ -46,7 +46,8 @@ spec:
     metadata:
       labels: {app: marquee}
     spec:
-      terminationGracePeriodSeconds: 105
+      # The longest wait of the preStop hook. A node itself stops within 105 seconds.
+      terminationGracePeriodSeconds: 3600
       automountServiceAccountToken: false
       # They would set variables such as MARQUEE_PORT.
       enableServiceLinks: false
@@ -71,7 +72,7 @@ spec:
             - name: POD
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            # For kubectl exec.
+            # For the preStop hook and kubectl exec.
             - {name: MARQUEE_NODE, value: $(POD).nodes.marquee.svc.cluster.local}
             - {name: MARQUEE_SECRET_FILE, value: /etc/marquee/$(POD)/token-secret}
             - {name: MARQUEE_CA_FILE, value: /etc/marquee/$(POD)/ca.pem}
@@ -87,17 +88,29 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+          # A rollout ignores the disruption budget, and stops a pod even while another is down. So the node goes on
+          # until the others can do without it. A node that does not answer, or a keyspace with too few replicas, is not
+          # waited for.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - while marquee upgrade check "$MARQUEE_NODE" --json | grep -qE 'bring back|"wait '; do sleep 2; done
           # No probe needs a quorum: without one, the nodes that are left still serve running streams.
           startupProbe:
             httpGet: {path: /live, port: https, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 720
+            terminationGracePeriodSeconds: 105
           livenessProbe:
             httpGet: {path: /live, port: https, scheme: HTTPS}
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 6
+            terminationGracePeriodSeconds: 105
           readinessProbe:
             httpGet: {path: /ready, port: https, scheme: HTTPS}
             periodSeconds: 5
