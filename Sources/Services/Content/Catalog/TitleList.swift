@@ -77,7 +77,7 @@ struct TitleListQuery: Sendable {
   }
 
   /// - Returns: the numbers of the slots that match, in order.
-  func matches(in slots: [Shelf.Slot]) -> [Int] {
+  func matches(in slots: Shelf.Snapshot) -> [Int] {
     let whole = foldedForSearch(text)
     let words = whole.split(separator: UInt8(ascii: " "))
     var found: [Match] = []
@@ -149,7 +149,7 @@ extension CatalogService {
       guard listsRunning < Self.maxListsRunning else { throw Problem.busy("Other searches are running.") }
       listsRunning += 1
       defer { listsRunning -= 1 }
-      let numbers = try await world.workers.run { [slots = shelf.slots] in query.matches(in: slots) }
+      let numbers = try await shelf.read(on: world.workers) { query.matches(in: $0) }
       return WebResponse(query.page(of: numbers, in: shelf))
     }
   }

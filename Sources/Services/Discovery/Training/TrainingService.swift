@@ -115,7 +115,7 @@ public final class TrainingService {
 
   private func train(under lease: Lease, _ round: JobRound) async throws {
     let began = world.clock.now
-    let lesson = try await world.workers.run { [audience = likings.audience, slots = shelf.slots] in
+    let lesson = try await shelf.read(on: world.workers) { [audience = likings.audience] slots in
       Lesson(audience.sharedWeights, ids: slots.map(\.id))
     }
     let took = world.clock.now - began

@@ -2,7 +2,7 @@
 
 import Viewers
 
-public struct Restrictions: Sendable {
+public struct Restrictions: Equatable, Sendable {
   var state = PublicationState.live
   var episodeState: PublicationState?
   var liveFromMilliseconds = Int64.min

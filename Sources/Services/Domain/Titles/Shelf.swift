@@ -3,34 +3,13 @@
 // shown and never what is granted.
 
 import Base
+import Synchronization
 import Viewers
 import Web
 import World
 
 /// Loop-bound.
 public final class Shelf {
-  /// All that is known under one id. Its number is the same as long as the node runs.
-  public struct Slot: Sendable {
-    public let id: String
-    public fileprivate(set) var card: TitleCard?
-    /// Whether it is live, and no episode.
-    public fileprivate(set) var isListed = false
-    public fileprivate(set) var isEncoded = false
-    /// As the encoder has measured it.
-    public fileprivate(set) var durationMilliseconds: Int64?
-    /// Those of its encode's chapters.
-    fileprivate(set) var markers: [Marker] = []
-    /// Nil: it may be shown everywhere.
-    public var rights: TitleRights? { restrictions.rights }
-    public fileprivate(set) var restrictions = Restrictions()
-    /// The number of the series whose episode it is.
-    public fileprivate(set) var series: Int?
-    fileprivate var hasEpisodes = false
-    fileprivate var isCounted = false
-
-    public var isEpisode: Bool { series != nil }
-  }
-
   public static let notReady = Problem(
     503, "catalog", "The catalogue is still loading", "Try again shortly, or use another node.", retryAfterSeconds: 2)
   public static let noTitle = Problem(
@@ -40,8 +19,14 @@ public final class Shelf {
     "Undo the deletion first, in the desk or with marquee title undelete, or use another ID.")
   /// The most titles and episodes that edits, imports and encodes may bring the catalogue to.
   public static let maxEntries = 1_000_000
+  /// In milliseconds. After a longer step of the wall clock, every window is looked at again.
+  private static let maxClockStepBack: Int64 = 1000
 
-  public private(set) var slots: [Slot] = []
+  public var slots: SlotView { SlotView(shelf: self) }
+  /// How many slots have been read or written on the loop. One turn's share must not grow with the catalogue.
+  public internal(set) var slotVisits = 0
+  private(set) var table = ChunkedArray<Slot>()
+  let visibilities = VisibilityCache()
   /// Whether all that the store has was looked at since the node began.
   public var isWhole = false
   /// By region, and `Chart.world`.
@@ -53,10 +38,13 @@ public final class Shelf {
   public private(set) var termsEpoch = 0
   /// Whether any title has had rights or ratings by country.
   public private(set) var hasTerms = false
-  private var numbers: [String: Int] = [:]
+  private var numbers = ShardedDictionary<Int>()
   /// Titles by the names of their cast and directors, in lower case.
-  private var roles: [String: [Int]] = [:]
-  private var nextWindowEdge = Int64.max
+  private var roles = ShardedDictionary<[Int]>()
+  private var log = ChangeLog()
+  /// When each slot's next window edge or schedule is due.
+  private var alarms = SlotAlarms()
+  private var keptUntil = Int64.zero
   private var countedSlots = 0
   /// The titles that this node has added, and not yet read back.
   private var expected: Set<String> = []
@@ -115,34 +103,27 @@ public final class Shelf {
       maturity: Maturity(level: profile.maturityLevel))
   }
 
-  /// Says of titles' numbers whether the viewer is shown them now. Good until the loop goes on.
+  /// Says of titles' numbers whether the viewer is shown them now.
   public func filter(for viewer: Viewer) -> (Int) -> Bool {
-    { [slots, now = clock.wallMilliseconds] number in
-      slots[number].isListed && WatchDecision.refusal(ofTitle: slots[number].restrictions, for: viewer, at: now) == nil
-    }
+    { [slots, now = clock.wallMilliseconds] in slots[$0].isShown(to: viewer, at: now) }
   }
 
   /// For a film, or an episode within its series. A series has no video of its own.
   /// - Parameter time: since 1970; nil for now.
   public func decision(on id: String, for viewer: Viewer?, at time: Int64? = nil) -> WatchDecision {
-    let slot = self[id] ?? Slot(id: id)
-    return WatchDecision(
-      slot.series.map { slots[$0].restrictions } ?? slot.restrictions,
-      slot.isEpisode ? .episode(slot.restrictions) : .whole, hasVideo: slot.isEncoded, for: viewer,
-      at: time ?? clock.wallMilliseconds)
+    slots.decision(on: self[id] ?? Slot(id: id), for: viewer, at: time ?? clock.wallMilliseconds)
   }
 
   /// Whether a title that is shown can be played yet: a series, once an episode can.
   /// - Parameter viewer: nil for anybody.
   public func isAvailable(_ number: Int, to viewer: Viewer? = nil) -> Bool {
-    guard slots[number].hasEpisodes else { return slots[number].isEncoded }
-    return slots[number].card?.title.episodes.contains { decision(on: $0.id, for: viewer).isPlayable } ?? false
+    slots.isAvailable(number, to: viewer, at: clock.wallMilliseconds)
   }
 
   /// Whether it or one of its episodes has an encode, in whatever state.
   public func hasVideo(_ number: Int) -> Bool {
-    guard slots[number].hasEpisodes else { return slots[number].isEncoded }
-    return slots[number].card?.title.episodes.contains { self[$0.id]?.isEncoded == true } ?? false
+    let slot = slots[number]
+    return slot.hasEpisodes ? slot.episodes.contains { slots[$0].isEncoded } : slot.isEncoded
   }
 
   /// Whose images stand for a title, in order. A series without any shows an episode's that suits all its viewers.
@@ -187,11 +168,62 @@ public final class Shelf {
   }
 
   private func recount(_ number: Int) {
-    let isCounted = slots[number].card != nil || slots[number].isEncoded || slots[number].isEpisode
-    guard isCounted != slots[number].isCounted else { return }
-    slots[number].isCounted = isCounted
+    let slot = table[number]
+    let isCounted = slot.card != nil || slot.isEncoded || slot.isEpisode
+    guard isCounted != slot.isCounted else { return }
+    table[number].isCounted = isCounted
     countedSlots += isCounted ? 1 : -1
-    expected.remove(slots[number].id)
+    expected.remove(slot.id)
+  }
+
+  // MARK: Following
+
+  /// Grows with every change of a slot, also when one of its windows or its schedule takes effect.
+  public var epoch: Int { log.epoch }
+
+  /// The numbers of the slots that have changed since an `epoch`, oldest first and with repeats. An episode's change
+  /// also names its series, and a change of a series' restrictions names its episodes.
+  /// - Returns: nil if there are more than `limit`, or than the log holds.
+  public func changes(since epoch: Int, limit: Int = .max) -> [Int]? { log.numbers(since: epoch, limit: limit) }
+
+  /// Runs `body` on a worker thread, with the slots as they are at the call. Neither that nor an edit meanwhile copies
+  /// the catalogue.
+  public func read<Value: Sendable>(
+    on workers: any Workers, _ body: @Sendable @escaping (Snapshot) -> Value
+  ) async throws(WorkersRefused) -> Value {
+    let handover = Handover(Snapshot(table: table, epoch: epoch, nowMilliseconds: steadyMilliseconds))
+    return try await workers.run { body(handover.take()) }
+  }
+
+  /// The wall time, but not before an edge that `keepTime` has already reported.
+  var steadyMilliseconds: Int64 { max(clock.wallMilliseconds, keptUntil) }
+
+  /// Notices windows and schedules that have taken effect, in a bounded step.
+  /// - Returns: the numbers of their slots. More may be due unless it is empty.
+  @discardableResult
+  public func keepTime() -> [Int] {
+    if clock.wallMilliseconds < keptUntil - Self.maxClockStepBack {
+      keptUntil = .zero
+      alarms.makeAllDue()
+    }
+    keptUntil = steadyMilliseconds
+    let due = alarms.due(at: keptUntil)
+    guard !due.isEmpty else { return [] }
+    termsEpoch += 1
+    for number in due { noteNewRestrictions(number) }
+    return due
+  }
+
+  private func noteChange(_ number: Int) {
+    log.append(number)
+    if let series = table[number].series { log.append(series) }
+  }
+
+  private func noteNewRestrictions(_ number: Int) {
+    let slot = slots[number]
+    alarms.set(slot.restrictions.nextChange(after: steadyMilliseconds), for: number)
+    for episode in slot.episodes { log.append(episode) }
+    noteChange(number)
   }
 
   // MARK: Filling
@@ -200,13 +232,14 @@ public final class Shelf {
     if let known = numbers[id] { return known }
     guard isNeeded else { return nil }
     // The margin takes what several nodes add at the same moment, and the slots of IDs that are gone.
-    guard slots.count < 2 * maxEntries else {
+    guard table.count < 2 * maxEntries else {
       hasOverflowed = true
       return nil
     }
-    numbers[id] = slots.count
-    slots.append(Slot(id: id))
-    return slots.count - 1
+    numbers[id] = table.count
+    table.append(Slot(id: id))
+    alarms.appendSlot()
+    return table.count - 1
   }
 
   /// Puts a title in, or with nil takes it away. The same again lists one whose time has come.
@@ -216,69 +249,92 @@ public final class Shelf {
     expected.remove(id)
     guard let number = place(id, isNeeded: title != nil) else { return [] }
     defer { list(number) }
-    let old = slots[number].card
-    guard old?.digest != title?.hashValue else { return [] }
+    let old = slots[number]
+    guard old.card?.digest != title?.hashValue else { return [] }
     titlesEpoch += 1
-    slots[number].card = title.map(TitleCard.init)
-    slots[number].hasEpisodes = title?.episodes.isEmpty == false
-    slots[number].restrictions = Restrictions(title, rights: slots[number].rights)
+    table[number].card = title.map(TitleCard.init)
+    table[number].hasEpisodes = title?.episodes.isEmpty == false
+    table[number].restrictions = Restrictions(title, rights: old.rights)
+    if table[number].restrictions == old.restrictions { noteChange(number) } else { noteNewRestrictions(number) }
     if title?.ratings.isEmpty == false { hasTerms = true }
-    if slots[number].isEpisode || title?.isSeries == true { termsEpoch += 1 }
-    nextWindowEdge = min(nextWindowEdge, slots[number].restrictions.nextChange(after: clock.wallMilliseconds))
-    for name in old?.title.people ?? [] {
-      let rest = titles(with: name).filter { $0 != number }
-      roles[name.lowercased()] = rest.isEmpty ? nil : rest
-    }
-    for name in title?.people ?? [] { roles[name.lowercased(), default: []].append(number) }
-    let (before, after) = (old?.title.episodes.map(\.id) ?? [], title?.episodes.map(\.id) ?? [])
-    for episode in before where series(of: episode) == id { link(episode, to: nil) }
+    if old.isEpisode || title?.isSeries == true { termsEpoch += 1 }
+    setRoles(of: number, from: old.card?.title.people ?? [], to: title?.people ?? [])
+    let before = old.card?.title.episodes.map(\.id) ?? []
+    let after = title?.episodes.map(\.id) ?? []
+    let listed = Set(after)
+    for episode in before where !listed.contains(episode) && series(of: episode) == id { link(episode, to: nil) }
     for episode in after { link(episode, to: id) }
-    return Set(before).symmetricDifference(after).sorted()
+    return listed.symmetricDifference(before).sorted()
+  }
+
+  private func setRoles(of number: Int, from old: [String], to new: [String]) {
+    let before = Set(old.map { $0.lowercased() })
+    let after = Set(new.map { $0.lowercased() })
+    for name in before.subtracting(after) {
+      roles[name]?.removeAll { $0 == number }
+      if roles[name]?.isEmpty == true { roles[name] = nil }
+    }
+    for name in after.subtracting(before) where roles[name]?.append(number) == nil { roles[name] = [number] }
   }
 
   /// Says whose episode an id is; nil: nobody's.
   public func link(_ episodeID: String, to seriesID: String?) {
     guard episodeID != seriesID, let number = place(episodeID) else { return }
+    defer { list(number) }
     let series = seriesID.flatMap { place($0) }
-    slots[number].series = series
-    list(number)
+    let old = slots[number].series
+    guard series != old else { return }
+    if let old {
+      table[old].episodes.removeAll { $0 == number }
+      noteChange(old)
+    }
+    table[number].series = series
+    if let series { table[series].episodes.append(number) }
+    noteChange(number)
   }
 
   private func list(_ number: Int) {
     recount(number)
-    let isLive = slots[number].card?.title.isLive(atMilliseconds: clock.wallMilliseconds) ?? false
-    let isListed = isLive && slots[number].series == nil
-    guard isListed != slots[number].isListed else { return }
-    slots[number].isListed = isListed
+    let isLive = table[number].card?.title.isLive(atMilliseconds: clock.wallMilliseconds) ?? false
+    let isListed = isLive && table[number].series == nil
+    guard isListed != table[number].isListed else { return }
+    table[number].isListed = isListed
     titlesEpoch += 1
+    noteChange(number)
   }
 
   public func set(rights: TitleRights?, isEncoded: Bool, durationMilliseconds: Int64? = nil, of id: String) {
     let rights = rights == TitleRights() ? nil : rights
-    guard let number = place(id, isNeeded: rights != nil || isEncoded),
-      slots[number].rights != rights || slots[number].isEncoded != isEncoded
-        || slots[number].durationMilliseconds != durationMilliseconds
+    guard let number = place(id, isNeeded: rights != nil || isEncoded) else { return }
+    let old = slots[number]
+    guard old.rights != rights || old.isEncoded != isEncoded || old.durationMilliseconds != durationMilliseconds
     else { return }
-    slots[number].restrictions.rights = rights
-    slots[number].isEncoded = isEncoded
-    slots[number].durationMilliseconds = durationMilliseconds
+    table[number].restrictions.rights = rights
+    table[number].isEncoded = isEncoded
+    table[number].durationMilliseconds = durationMilliseconds
     recount(number)
     termsEpoch += 1
-    guard let rights else { return }
-    hasTerms = true
-    nextWindowEdge = min(nextWindowEdge, rights.nextChange(after: clock.wallMilliseconds))
+    if rights != nil { hasTerms = true }
+    if rights == old.rights { noteChange(number) } else { noteNewRestrictions(number) }
   }
 
   public func set(rights: TitleRights?, encode: EncodeSummary?, of id: String) {
     set(rights: rights, isEncoded: encode != nil, durationMilliseconds: encode?.durationMilliseconds, of: id)
-    if let number = numbers[id] { slots[number].markers = encode?.markers ?? [] }
+    let markers = encode?.markers ?? []
+    if let number = numbers[id], table[number].markers != markers { table[number].markers = markers }
   }
+}
 
-  /// Notices windows and schedules that have taken effect.
-  public func keepTime() {
-    let now = clock.wallMilliseconds
-    guard now >= nextWindowEdge else { return }
-    termsEpoch += 1
-    nextWindowEdge = slots.lazy.map { $0.restrictions.nextChange(after: now) }.min() ?? .max
+/// Gives a snapshot away for good, so that the worker thread frees the chunks that edits have replaced meanwhile.
+private final class Handover: Sendable {
+  private let snapshot: Mutex<Shelf.Snapshot>
+
+  init(_ snapshot: Shelf.Snapshot) { self.snapshot = Mutex(snapshot) }
+
+  func take() -> Shelf.Snapshot {
+    snapshot.withLock { held in
+      defer { held = Shelf.Snapshot(table: ChunkedArray(), epoch: 0, nowMilliseconds: 0) }
+      return held
+    }
   }
 }

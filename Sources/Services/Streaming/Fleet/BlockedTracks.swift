@@ -22,7 +22,7 @@ public final class BlockedTracks: Service {
 
     init() {}
 
-    init(_ slots: [Shelf.Slot]) {
+    init(_ slots: Shelf.Snapshot) {
       let durations = Shelf.blockedEncodes(in: slots)
       guard !durations.isEmpty else { return }
       blocked = durations.keys.sorted()
@@ -106,7 +106,7 @@ public final class BlockedTracks: Service {
     let epoch = shelf.titlesEpoch + shelf.termsEpoch
     guard epoch != shelfEpoch else { return false }
     let old = subjects
-    subjects = try await world.workers.run { [slots = shelf.slots] in Subjects(slots) }
+    subjects = try await shelf.read(on: world.workers) { Subjects($0) }
     shelfEpoch = epoch
     guard subjects.blocked != old.blocked || subjects.equallyLong != old.equallyLong else { return false }
     let kept = Set(subjects.blocked + subjects.equallyLong)
