@@ -1,14 +1,9 @@
 // The encodes that no cache may fetch any more.
 
-extension Shelf {
-  /// The video IDs of the encodes that were taken down or deleted, by themselves or with their series, each with its
-  /// duration in milliseconds.
-  public static func blockedEncodes(in slots: Snapshot) -> [String: Int64] {
-    func isBlocked(_ slot: Slot) -> Bool { slot.restrictions.isDeleted || slot.rights?.takeDown != nil }
-    var blocked: [String: Int64] = [:]
-    for slot in slots where slot.isEncoded && (isBlocked(slot) || slot.series.map { isBlocked(slots[$0]) } == true) {
-      blocked[slot.id] = slot.durationMilliseconds ?? 0
-    }
-    return blocked
+extension RandomAccessCollection where Element == Shelf.Slot, Index == Int {
+  /// Whether it has an encode, and was taken down or deleted, by itself or with its series.
+  public func isBlocked(_ slot: Shelf.Slot) -> Bool {
+    func isGone(_ slot: Shelf.Slot) -> Bool { slot.restrictions.isDeleted || slot.rights?.takeDown != nil }
+    return slot.isEncoded && (isGone(slot) || slot.series.map { isGone(self[$0]) } == true)
   }
 }

@@ -3,7 +3,6 @@
 // shown and never what is granted.
 
 import Base
-import Synchronization
 import Viewers
 import Web
 import World
@@ -21,6 +20,7 @@ public final class Shelf {
   public static let maxEntries = 1_000_000
   /// In milliseconds. After a longer step of the wall clock, every window is looked at again.
   private static let maxClockStepBack: Int64 = 1000
+  private static let maxKnownSetBytes: Int64 = 1 << 20
 
   public var slots: SlotView { SlotView(shelf: self) }
   /// How many slots have been read or written on the loop. One turn's share must not grow with the catalogue.
@@ -38,9 +38,10 @@ public final class Shelf {
   public private(set) var termsEpoch = 0
   /// Whether any title has had rights or ratings by country.
   public private(set) var hasTerms = false
-  private var numbers = ShardedDictionary<Int>()
+  private(set) var numbers = ShardedDictionary<Int>()
   /// Titles by the names of their cast and directors, in lower case.
   private var roles = ShardedDictionary<[Int]>()
+  private var knownSets = S3FIFO<Set<String>, Set<String>>()
   private var log = ChangeLog()
   /// When each slot's next window edge or schedule is due.
   private var alarms = SlotAlarms()
@@ -72,6 +73,9 @@ public final class Shelf {
 
   /// The id of the series whose episode this is.
   public func series(of id: String) -> String? { numbers[id].flatMap { slots[$0].series }.map { slots[$0].id } }
+
+  /// For a search, which asks about every series that matches and limits its own work. It is not a `slotVisits`.
+  public func isEpisode(_ number: Int, of series: Int) -> Bool { table[number].series == series }
 
   /// Itself or with its series.
   public func isDeleted(_ id: String) -> Bool {
@@ -186,15 +190,6 @@ public final class Shelf {
   /// - Returns: nil if there are more than `limit`, or than the log holds.
   public func changes(since epoch: Int, limit: Int = .max) -> [Int]? { log.numbers(since: epoch, limit: limit) }
 
-  /// Runs `body` on a worker thread, with the slots as they are at the call. Neither that nor an edit meanwhile copies
-  /// the catalogue.
-  public func read<Value: Sendable>(
-    on workers: any Workers, _ body: @Sendable @escaping (Snapshot) -> Value
-  ) async throws(WorkersRefused) -> Value {
-    let handover = Handover(Snapshot(table: table, epoch: epoch, nowMilliseconds: steadyMilliseconds))
-    return try await workers.run { body(handover.take()) }
-  }
-
   /// The wall time, but not before an edge that `keepTime` has already reported.
   var steadyMilliseconds: Int64 { max(clock.wallMilliseconds, keptUntil) }
 
@@ -295,7 +290,7 @@ public final class Shelf {
 
   private func list(_ number: Int) {
     recount(number)
-    let isLive = table[number].card?.title.isLive(atMilliseconds: clock.wallMilliseconds) ?? false
+    let isLive = table[number].card?.title.isLive(atMilliseconds: steadyMilliseconds) ?? false
     let isListed = isLive && table[number].series == nil
     guard isListed != table[number].isListed else { return }
     table[number].isListed = isListed
@@ -309,7 +304,7 @@ public final class Shelf {
     let old = slots[number]
     guard old.rights != rights || old.isEncoded != isEncoded || old.durationMilliseconds != durationMilliseconds
     else { return }
-    table[number].restrictions.rights = rights
+    if rights != old.rights { table[number].restrictions.rights = rights.map(sharingSets) }
     table[number].isEncoded = isEncoded
     table[number].durationMilliseconds = durationMilliseconds
     recount(number)
@@ -318,23 +313,32 @@ public final class Shelf {
     if rights == old.rights { noteChange(number) } else { noteNewRestrictions(number) }
   }
 
+  /// Most windows of a catalogue name the same countries, and a set of 50 takes 2 KiB.
+  private func sharingSets(_ rights: TitleRights) -> TitleRights {
+    func shared(_ names: Set<String>) -> Set<String> {
+      if let known = knownSets.get(names) { return known }
+      knownSets.set(names, names, bytes: Int64(names.reduce(128) { $0 + 48 + $1.utf8.count }))
+      knownSets.evict(downTo: Self.maxKnownSetBytes)
+      return names
+    }
+    var rights = rights
+    for index in rights.windows.indices {
+      rights.windows[index].territories = shared(rights.windows[index].territories)
+      rights.windows[index].plans = shared(rights.windows[index].plans)
+    }
+    return rights
+  }
+
+  public func set(rights: TitleRights?, of id: String) {
+    let slot = self[id]
+    set(rights: rights, isEncoded: slot?.isEncoded == true, durationMilliseconds: slot?.durationMilliseconds, of: id)
+  }
+
+  public func set(encode: EncodeSummary?, of id: String) { set(rights: self[id]?.rights, encode: encode, of: id) }
+
   public func set(rights: TitleRights?, encode: EncodeSummary?, of id: String) {
     set(rights: rights, isEncoded: encode != nil, durationMilliseconds: encode?.durationMilliseconds, of: id)
     let markers = encode?.markers ?? []
     if let number = numbers[id], table[number].markers != markers { table[number].markers = markers }
-  }
-}
-
-/// Gives a snapshot away for good, so that the worker thread frees the chunks that edits have replaced meanwhile.
-private final class Handover: Sendable {
-  private let snapshot: Mutex<Shelf.Snapshot>
-
-  init(_ snapshot: Shelf.Snapshot) { self.snapshot = Mutex(snapshot) }
-
-  func take() -> Shelf.Snapshot {
-    snapshot.withLock { held in
-      defer { held = Shelf.Snapshot(table: ChunkedArray(), epoch: 0, nowMilliseconds: 0) }
-      return held
-    }
   }
 }

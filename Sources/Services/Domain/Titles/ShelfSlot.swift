@@ -47,6 +47,7 @@ extension Shelf {
   /// The slots as they were at one moment, for a worker thread.
   public struct Snapshot: RandomAccessCollection, Sendable {
     let table: ChunkedArray<Slot>
+    let numbers: ShardedDictionary<Int>
     /// The shelf's `epoch` at that moment.
     public let epoch: Int
     /// Since 1970. Windows and schedules that take effect later are changes after `epoch`.
@@ -56,6 +57,7 @@ extension Shelf {
     public var endIndex: Int { table.count }
 
     public subscript(number: Int) -> Slot { table[number] }
+    public subscript(id: String) -> Slot? { numbers[id].map { table[$0] } }
   }
 }
 
@@ -66,6 +68,11 @@ extension RandomAccessCollection where Element == Shelf.Slot, Index == Int {
     WatchDecision(
       slot.series.map { self[$0].restrictions } ?? slot.restrictions,
       slot.isEpisode ? .episode(slot.restrictions) : .whole, hasVideo: slot.isEncoded, for: viewer, at: time)
+  }
+
+  /// Whether a title is shown to the viewer, or an episode is released to them.
+  public func isOffered(_ slot: Shelf.Slot, to viewer: Viewer, at time: Int64) -> Bool {
+    slot.isEpisode ? decision(on: slot, for: viewer, at: time).isReleased : slot.isShown(to: viewer, at: time)
   }
 
   /// Whether a title that is shown can be played yet: a series, once an episode can.

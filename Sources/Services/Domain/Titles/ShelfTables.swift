@@ -19,8 +19,8 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   }
 }
 
-/// A dictionary in shards, which grow one at a time.
-public struct ShardedDictionary<Value> {
+/// A dictionary in shards, which grow and are copied one at a time.
+public struct ShardedDictionary<Value: Sendable>: Sequence, Sendable {
   private var shards = [[String: Value]](repeating: [:], count: 256)
 
   public init() {}
@@ -29,6 +29,8 @@ public struct ShardedDictionary<Value> {
     get { shards[shard(of: key)][key] }
     _modify { yield &shards[shard(of: key)][key] }
   }
+
+  public func makeIterator() -> FlattenSequence<[[String: Value]]>.Iterator { shards.joined().makeIterator() }
 
   private func shard(of key: String) -> Int { key.hashValue & (shards.count - 1) }
 }

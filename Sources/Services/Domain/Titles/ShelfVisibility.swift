@@ -38,9 +38,7 @@ public struct Visibility: Sendable {
     var shownSeries: [Int] = []
     for number in numbers {
       let slot = slots[number]
-      let isShown =
-        slot.isEpisode
-        ? slots.decision(on: slot, for: viewer, at: time).isReleased : slot.isShown(to: viewer, at: time)
+      let isShown = slots.isOffered(slot, to: viewer, at: time)
       self[number] = isShown ? Self.shown | (slot.isEncoded ? Self.playable : 0) : 0
       if isShown, slot.hasEpisodes, !slot.isEpisode { shownSeries.append(number) }
     }

@@ -102,8 +102,12 @@ public struct TitleRights: Equatable, Sendable {
   public func refusal(of viewer: Viewer, nowMilliseconds: Int64) -> LicenceRefusal? {
     if takeDown != nil { return .takenDown }
     if isClosed { return .closed }
-    let places: [String?] = viewer.countries.isEmpty ? [nil] : viewer.countries
-    return places.lazy.compactMap { refusal(in: $0 == Viewer.anywhere ? nil : $0, viewer.plan, nowMilliseconds) }.first
+    guard !viewer.countries.isEmpty else { return refusal(in: nil, viewer.plan, nowMilliseconds) }
+    for country in viewer.countries {
+      let known = country == Viewer.anywhere ? nil : country
+      if let refusal = refusal(in: known, viewer.plan, nowMilliseconds) { return refusal }
+    }
+    return nil
   }
 
   /// Nil if a window is open, and no blackout covers all of it.
@@ -145,21 +149,21 @@ public struct TitleRights: Equatable, Sendable {
     if !dark.isEmpty {
       return .blackedOut(until: dark.contains { $0.endsAt == nil } ? nil : dark.compactMap(\.endsAt).max())
     }
-    let admitting = windows.filter { !$0.isBlackout }
-    guard !admitting.isEmpty else { return nil }
-    let here = admitting.filter { $0.covers(country: country) ?? false }
+    guard windows.contains(where: { !$0.isBlackout }) else { return nil }
+    let here = windows.filter { !$0.isBlackout && $0.covers(country: country) ?? false }
     guard !here.isEmpty else { return .notHere(country: country) }
-    // One window may take over from another between the two moments.
-    func isOpen(_ windows: [RightsWindow]) -> Bool {
-      let moments = [first] + windows.compactMap(\.endsAt).filter((first...last).contains)
-      return moments.allSatisfy { moment in windows.contains { $0.holds(moment, moment) } }
+    // One window may take over from another between the two moments. A nil plan is any.
+    func isOpen(on plan: Plan?) -> Bool {
+      func isOpen(at moment: Int64) -> Bool {
+        here.contains { $0.holds(moment, moment) && plan.map($0.covers) ?? true }
+      }
+      return isOpen(at: first)
+        && here.allSatisfy { $0.endsAt.map { !(first...last).contains($0) || isOpen(at: $0) } ?? true }
     }
-    guard isOpen(here) else {
+    guard isOpen(on: nil) else {
       return here.compactMap(\.startsAt).filter { $0 > first }.min().map(LicenceRefusal.notYet) ?? .ended
     }
-    guard isOpen(here.filter { $0.covers(plan) }) else {
-      return .notInPlan(Plan.allCases.filter { other in isOpen(here.filter { $0.covers(other) }) }.map(\.rawValue))
-    }
+    guard isOpen(on: plan) else { return .notInPlan(Plan.allCases.filter(isOpen).map(\.rawValue)) }
     return nil
   }
 }
