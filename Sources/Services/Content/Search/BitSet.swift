@@ -8,7 +8,9 @@ struct BitSet: Equatable, Sendable {
   init(count: Int) { words = [UInt64](repeating: 0, count: (count + 63) / 64) }
 
   @inline(__always)
-  func contains(_ number: Int) -> Bool { words[number >> 6] >> UInt64(number & 63) & 1 == 1 }
+  func contains(_ number: Int) -> Bool {
+    number >> 6 < words.count && words[number >> 6] >> UInt64(number & 63) & 1 == 1
+  }
 
   /// Whether it was not there before.
   @discardableResult

@@ -5,12 +5,13 @@ struct EpisodeNames: Equatable, Sendable {
   /// Where each document's episodes begin in `ids` and `keys`, and the end of the last.
   var starts: [UInt32] = [0]
   var ids = TextTable()
+  var numbers: [UInt32] = []
   /// The folded names (`Tokenizer.key`).
   var keys = TextTable()
   /// A posting's document is a series. Position 0 is the series' own title, and position n its nth episode.
   var postings = Postings()
 
-  var byteCount: Int { starts.count * 4 + ids.byteCount + keys.byteCount + postings.byteCount }
+  var byteCount: Int { (starts.count + numbers.count) * 4 + ids.byteCount + keys.byteCount + postings.byteCount }
 
   func range(of document: Int) -> Range<Int> { Int(starts[document])..<Int(starts[document + 1]) }
 
@@ -18,6 +19,7 @@ struct EpisodeNames: Equatable, Sendable {
   mutating func append(_ document: Int, of other: EpisodeNames) {
     for episode in other.range(of: document) {
       ids.append(other.ids[episode])
+      numbers.append(other.numbers[episode])
       keys.append(other.keys[episode])
     }
     starts.append(UInt32(ids.count))
@@ -26,6 +28,7 @@ struct EpisodeNames: Equatable, Sendable {
   mutating func finish(with postings: Postings) {
     self.postings = postings
     starts = starts.trimmed
+    numbers = numbers.trimmed
     ids.trim()
     keys.trim()
   }
@@ -46,6 +49,7 @@ struct EpisodeNamesBuilder {
     if !document.episodes.isEmpty { add(document.title, at: 0) }
     for (index, episode) in document.episodes.prefix(SearchLimits.maxEpisodes).enumerated() {
       names.ids.append(episode.id.utf8)
+      names.numbers.append(UInt32(episode.number))
       names.keys.append(Tokenizer.key(episode.title).prefix(SearchLimits.maxShortNameBytes))
       add(episode.title, at: index + 1)
     }

@@ -77,7 +77,7 @@ struct EpisodeSearch {
     for (episode, own) in zip(episodes(of: document), sets.dropFirst()) where own != 0 && (own | ofTitle) == all {
       let length = segment.episodes.keys.length(episode)
       guard length < shortest, hasPhrases(episode),
-        admitsEpisode(segment.episodes.ids.string(episode), segment.ids.string(Int(document)))
+        admitsEpisode(Int(segment.episodes.numbers[episode]), Int(segment.facts[Int(document)].number))
       else { continue }
       best = Match(document: document, episode: episode)
       shortest = length

@@ -4,15 +4,20 @@ public struct SearchDocument: Equatable, Sendable {
 
   public struct Episode: Equatable, Sendable {
     public var id: String
+    /// As a document's.
+    public var number: Int
     public var title: String
 
-    public init(id: String, title: String) {
+    public init(id: String, number: Int = 0, title: String) {
       self.id = id
+      self.number = number
       self.title = title
     }
   }
 
   public var id: String
+  /// The caller's own, by which a filter is asked about it. It has 32 bits.
+  public var number: Int
   public var title: String
   /// Names of cast and crew.
   public var people: [String]
@@ -31,11 +36,12 @@ public struct SearchDocument: Equatable, Sendable {
   public var episodes: [Episode]
 
   public init(
-    id: String, title: String, people: [String] = [], synopsis: String = "", genres: [String] = [],
+    id: String, number: Int = 0, title: String, people: [String] = [], synopsis: String = "", genres: [String] = [],
     languages: [String] = [], year: Int = 0, kind: Kind = .movie, maturity: UInt8 = 0, popularity: Double = 0,
     episodes: [Episode] = []
   ) {
     self.id = id
+    self.number = number
     self.title = title
     self.people = people
     self.synopsis = synopsis
@@ -51,24 +57,20 @@ public struct SearchDocument: Equatable, Sendable {
 
 /// The numbers of a document that filters, facets and ranking look at.
 struct Facts: Equatable, Sendable {
+  var number: UInt32
   var year: UInt16
   /// In 255ths, when the document was indexed. `LiveSegment` has the current one.
   var popularity: UInt8
   var maturity: UInt8
   var kind: SearchDocument.Kind
 
-  init(year: UInt16, popularity: UInt8, maturity: UInt8, kind: SearchDocument.Kind) {
-    self.year = year
-    self.popularity = popularity
-    self.maturity = maturity
-    self.kind = kind
-  }
-
   static func popularity(_ share: Double) -> UInt8 { share.isNaN ? 0 : UInt8((min(max(share, 0), 1) * 255).rounded()) }
 
   init(_ document: SearchDocument) {
-    self.init(
-      year: UInt16(clamping: document.year), popularity: Self.popularity(document.popularity),
-      maturity: document.maturity, kind: document.kind)
+    number = UInt32(document.number)
+    year = UInt16(clamping: document.year)
+    popularity = Self.popularity(document.popularity)
+    maturity = document.maturity
+    kind = document.kind
   }
 }

@@ -10,14 +10,21 @@ extension SearchIndex {
     var results = SearchResults()
     for (place, live) in segments.enumerated() {
       let filter = SegmentFilter(query.filter, live)
-      let documents = (0..<live.segment.count).filter(filter.admits).map { UInt16($0) }
       results.work += live.segment.count
-      if query.countsFacets { facets.add(documents[...], of: live.segment) }
-      for document in documents {
-        let facts = live.segment.facts[Int(document)]
-        let score = Int32(live.popularity[Int(document)]) << 16 | Int32(facts.year)
-        if score < selection.least { continue }
-        selection.offer(Found(score: score, segment: place, document: document, reach: .names))
+      if query.countsFacets {
+        facets.add((0..<live.segment.count).filter(filter.admits).map { UInt16($0) }[...], of: live.segment)
+      }
+      // Ties go by ID, as the documents do. So after a score has lost once, it cannot win in this segment.
+      var lost = Int32.min
+      for document in 0..<live.segment.count {
+        let score = Int32(live.popularity[document]) << 16 | Int32(live.segment.facts[document].year)
+        guard score > lost else { continue }
+        let found = Found(score: score, segment: place, document: UInt16(document), reach: .names)
+        if !selection.wouldTake(found) {
+          lost = score
+        } else if filter.admits(document) {
+          selection.offer(found)
+        }
       }
     }
     results.facets = query.countsFacets ? facets : nil

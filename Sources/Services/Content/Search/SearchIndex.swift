@@ -82,16 +82,21 @@ extension SearchIndex {
   static let maxAlike = 4
   /// Up to so many documents are merged at once, a few milliseconds; more are for another thread.
   static let maxSmallMerge = 256
-  /// With more segments than that all merging is done at once, however long it takes: nobody seems to do it elsewhere.
+  /// Series with many episodes are too large for that, however few they are.
+  private static let maxSmallMergeBytes = 256 << 10
+  /// With more mergeable segments than that all merging is done at once: nobody seems to do it elsewhere.
   static let maxSegments = 48
 
   private func mergeSmall() {
     segments.removeAll { $0.count == 0 }
-    while let merge = nextMerge(
-      maxDocuments: segments.count > Self.maxSegments ? SearchLimits.maxSegmentDocuments : Self.maxSmallMerge)
-    {
-      replace(merge, by: merge.run())
-    }
+    while let merge = nextSmallMerge() { replace(merge, by: merge.run()) }
+  }
+
+  private func nextSmallMerge() -> SegmentMerge? {
+    let mergeable = segments.count { $0.count < SearchLimits.maxSegmentDocuments / Self.maxAlike }
+    if mergeable > Self.maxSegments { return nextMerge(maxDocuments: SearchLimits.maxSegmentDocuments) }
+    guard let merge = nextMerge(maxDocuments: Self.maxSmallMerge) else { return nil }
+    return merge.sources.reduce(0) { $0 + $1.segment.byteCount } <= Self.maxSmallMergeBytes ? merge : nil
   }
 
   /// What should be merged next, if anything: run it on any thread and give its segment to `finish`. Asking again gives

@@ -27,7 +27,7 @@ public struct SearchQuery {
 
 /// What a result must be besides. What is not set admits all.
 public struct SearchFilter {
-  public typealias EpisodeCheck = (_ episodeID: String, _ seriesID: String) -> Bool
+  public typealias EpisodeCheck = (_ episodeNumber: Int, _ seriesNumber: Int) -> Bool
 
   /// The most grown up that may be shown.
   public var maxMaturity: UInt8 = .max
@@ -35,36 +35,17 @@ public struct SearchFilter {
   public var language: String?
   public var kind: SearchDocument.Kind?
   public var years: ClosedRange<Int>?
-  /// What may be shown in a territory now, say.
-  public var availability: Availability?
-
-  /// These documents alone, such as a person's films.
-  public var ids: [String]?
+  /// Says of a `SearchDocument.number` whether it may be shown. Unless facets are counted or words are quoted, it is
+  /// asked only about documents that may be among the best.
+  public var admits: ((Int) -> Bool)?
   /// Whether an episode's name may match. Unlike the other conditions, nil admits none.
   public var admitsEpisode: EpisodeCheck?
+  private(set) var numbers: BitSet?
 
   public init() {}
-}
 
-/// A question about ids whose answers are kept, a bit a document. Whoever asks it keeps one for each territory and
-/// makes a new one when the answers change.
-public final class Availability {
-  private struct Known {
-    weak var segment: SearchSegment?
-    var mask: BitSet
-  }
-  private let admits: (String) -> Bool
-  private var known: [Known] = []
-
-  public init(_ admits: @escaping (String) -> Bool) { self.admits = admits }
-
-  /// The documents of a segment that it admits; all of them are asked about once.
-  func mask(of segment: SearchSegment) -> BitSet {
-    if let found = known.first(where: { $0.segment === segment }) { return found.mask }
-    known.removeAll { $0.segment == nil }
-    var mask = BitSet(count: segment.count)
-    for document in 0..<segment.count where admits(segment.ids.string(document)) { mask.insert(document) }
-    known.append(Known(segment: segment, mask: mask))
-    return mask
+  /// Admits these documents alone, such as a person's films.
+  public mutating func restrict(toNumbers list: [Int]) {
+    numbers = list.reduce(into: BitSet(count: (list.max() ?? 0) + 1)) { $0.insert($1) }
   }
 }

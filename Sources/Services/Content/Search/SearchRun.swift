@@ -185,9 +185,14 @@ struct SearchRun {
       var score = (isStart ? wordsOfStart : scores[index]) + Int32(bonus) * Int32(most)
       score += (Int32(shares[document]) * popularity) >> 8
       guard score > least || score == least && document < lastTie else { continue }
+      let found = Found(score: score, segment: place, document: documents[index], reach: reach)
+      guard selection.wouldTake(found) else {
+        lastTie = document
+        continue
+      }
       guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(place << 16 | document)
       else { continue }
-      selection.offer(Found(score: score, segment: place, document: documents[index], reach: reach))
+      selection.offer(found)
       (least, lastTie) = (selection.least, selection.lastTie(in: place))
     }
   }
@@ -198,7 +203,6 @@ struct SegmentFilter {
   private let segment: SearchSegment
   private let removed: BitSet
   private let filter: SearchFilter
-  private let available: BitSet?
   /// For each set of labels whether it is right; nil when any will do.
   private let genres: [Bool]?
   private let languages: [Bool]?
@@ -208,16 +212,11 @@ struct SegmentFilter {
     segment = live.segment
     removed = live.removed
     self.filter = filter
-    let mask = filter.availability?.mask(of: live.segment)
-    let named = filter.ids?.compactMap { live.segment.ids.index(of: Array($0.utf8)) }.filter {
-      mask?.contains($0) ?? true
-    }
-    available = named?.reduce(into: BitSet(count: live.segment.count)) { $0.insert($1) } ?? mask
     genres = filter.genre.map(live.segment.genres.setsHolding)
     languages = filter.language.map(live.segment.languages.setsHolding)
     admitsAll =
       removed.population == 0 && filter.maxMaturity == .max && filter.genre == nil && filter.language == nil
-      && filter.kind == nil && filter.years == nil && filter.availability == nil && filter.ids == nil
+      && filter.kind == nil && filter.years == nil && filter.admits == nil && filter.numbers == nil
   }
 
   func admits(_ document: Int) -> Bool {
@@ -228,6 +227,7 @@ struct SegmentFilter {
     if let years = filter.years, !years.contains(Int(facts.year)) { return false }
     if let genres, !genres[Int(segment.genres.sets[document])] { return false }
     if let languages, !languages[Int(segment.languages.sets[document])] { return false }
-    return available?.contains(document) ?? true
+    if let numbers = filter.numbers, !numbers.contains(Int(facts.number)) { return false }
+    return filter.admits?(Int(facts.number)) ?? true
   }
 }

@@ -28,6 +28,8 @@ struct Selection {
     heap.count < limit || limit == 0 || heap[0].segment != segment ? .max : Int(heap[0].document)
   }
 
+  func wouldTake(_ found: Found) -> Bool { heap.count < limit || (limit > 0 && isBefore(found, heap[0])) }
+
   mutating func offer(_ found: Found) {
     if heap.count < limit {
       heap.append(found)
@@ -36,7 +38,7 @@ struct Selection {
         heap.swapAt(at, (at - 1) / 2)
         at = (at - 1) / 2
       }
-    } else if limit > 0, isBefore(found, heap[0]) {
+    } else if wouldTake(found) {
       heap[0] = found
       sink()
     }

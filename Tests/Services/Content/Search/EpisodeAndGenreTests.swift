@@ -5,8 +5,8 @@ import Testing
 @testable import Search
 
 private func series(_ id: String, _ names: String...) -> SearchDocument {
-  let episodes = names.enumerated().map { SearchDocument.Episode(id: "\(id)-\($0 + 1)", title: $1) }
-  return SearchDocument(id: id, title: id, kind: .series, episodes: episodes)
+  let episodes = names.enumerated().map { SearchDocument.Episode(id: "\(id)-\($0 + 1)", number: $0 + 1, title: $1) }
+  return SearchDocument(id: id, number: id.count, title: id, kind: .series, episodes: episodes)
 }
 
 private func search(_ text: String, in documents: [SearchDocument], _ change: (inout SearchQuery) -> Void = { _ in })
@@ -47,13 +47,13 @@ extension SearchResults {
   func aHiddenEpisodeChangesNothing(text: String) {
     let film = SearchDocument(id: "film", title: "Welding")
     let hidden = search(text, in: [film, series("meadow", "A Secret No Longer", "Secret Wedding")]) {
-      $0.filter.admitsEpisode = { episode, _ in episode != "meadow-2" }
+      $0.filter.admitsEpisode = { episode, _ in episode != 2 }
     }
     #expect(hidden == search(text, in: [film, series("meadow", "A Secret No Longer")]))
   }
 
   @Test func filtersApplyToTheSeries() {
-    let results = search("pilot", in: shows) { $0.filter.ids = ["meadow"] }
+    let results = search("pilot", in: shows) { $0.filter.restrict(toNumbers: ["meadow".count]) }
     #expect(results.ids == ["meadow-1"] && results.facets?.total == 1)
   }
 

@@ -214,21 +214,22 @@ private func found(_ text: String, isComplete: Bool = false, in documents: [Sear
     #expect(found("matrix") { $0.language = "en" } == ["matrix", "lord"])
     #expect(found("matrix") { $0.years = 2000...2009 } == ["reloaded", "lord"])
     #expect(found("senor") { $0.kind = .movie }.isEmpty && found("senor") { $0.kind = .series } == ["senor"])
-    #expect(found("matrix") { $0.availability = Availability { $0 != "matrix" } } == ["reloaded", "mathilda", "lord"])
   }
 
-  @Test func anAvailabilityIsAskedOnceForEachTitle() {
-    let index = index()
+  @Test(arguments: ["ship", ""]) func aFilterIsAskedOnlyAboutTitlesThatMayBeAmongTheBest(text: String) {
+    let index = SearchIndex()
+    for part in 0..<2 {
+      let numbers = stride(from: 1000 + part, to: 2000, by: 2)
+      index.add(numbers.map { SearchDocument(id: "\($0)", number: $0, title: "Ship") })
+    }
     var asked = 0
     var filter = SearchFilter()
-    filter.availability = Availability { _ in
+    filter.admits = { number in
       asked += 1
-      return true
+      return number != 1001
     }
-    for _ in 0..<3 { #expect(index.search(SearchQuery("matrix", filter: filter)).hits.count == 4) }
-    #expect(asked == films.count)
-    index.add([SearchDocument(id: "new", title: "Matrix", popularity: 1)])
-    #expect(index.search(SearchQuery("matrix", filter: filter)).hits.first?.id == "new" && asked == films.count + 1)
+    #expect(index.search(SearchQuery(text, filter: filter, limit: 3)).hits.map(\.id) == ["1000", "1002", "1003"])
+    #expect(asked < 10)
   }
 
   @Test func pagesFitTogether() {
