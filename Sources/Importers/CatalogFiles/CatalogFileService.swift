@@ -55,7 +55,8 @@ public final class CatalogFileService: Service {
     let absolutePath = try world.disk.absolutePath(path)
     switch try await world.workers.run({ conversion.json(ofFileAt: absolutePath) }) {
     case .success(let converted):
-      let existing = converted.ids.filter { shelf[$0]?.card != nil }
+      let existing = try await shelf.read(on: world.workers) { slots in converted.ids.filter { slots[$0]?.card != nil }
+      }
       var writer = ByteWriter()
       writer.append(converted.unclosedTitles)
       var rest = ConvertedFile(report: converted.report, existing: existing)

@@ -5,8 +5,10 @@ import Codec
 import Sessions
 import Titles
 import Web
+import World
 
-struct CatalogDigest {
+/// Loop-bound.
+final class CatalogDigest {
   static let table = ServiceTable(
     "marquee.catalog_digest",
     "Row 0 is from the last node that reread the whole catalogue: a copy with that digest is up to date. Row 1 says"
@@ -15,30 +17,57 @@ struct CatalogDigest {
 
   /// By the titles' numbers on the shelf; 0 where there is no title.
   private var titles: [UInt64] = []
+  /// The same for rights and encodes, as of an epoch of the shelf.
+  private var terms: [UInt64] = []
+  private var epoch = 0
 
-  mutating func set(_ title: Title?, number: Int) {
+  func set(_ title: Title?, number: Int) {
     if number >= titles.count { titles += repeatElement(0, count: number + 1 - titles.count) }
     titles[number] = title.map { XXH3.hash($0.storedJSON.utf8) } ?? 0
   }
 
-  func value(with shelf: Shelf) -> Int64 {
-    var sum = titles.reduce(0, &+)
-    var writer = ByteWriter()
-    for slot in shelf.slots where slot.isEncoded || slot.rights != nil {
-      writer.removeAll()
-      writer.lengthPrefixed(slot.id)
-      writer.flag(slot.isEncoded)
-      writer.int64(slot.durationMilliseconds ?? -1)
-      writer.int64(slot.rights?.takeDown?.atMilliseconds ?? -1)
-      writer.list(slot.rights?.windows ?? []) { writer, window in
-        writer.uuid(window.id)
-        writer.flag(window.isBlackout)
-        for names in [window.territories, window.plans] { writer.list(names.sorted()) { $0.lengthPrefixed($1) } }
-        for time in [window.startsAt, window.endsAt] { writer.int64(time ?? .min) }
+  func value(with shelf: Shelf, workers: any Workers) async throws -> Int64 {
+    if epoch != shelf.epoch {
+      let current = shelf.epoch
+      terms = try await shelf.read(on: workers) { [old = terms, changes = shelf.changes(since: epoch)] slots in
+        var terms = old + repeatElement(0, count: slots.count - old.count)
+        var hasher = TermsHasher()
+        for number in changes ?? Array(slots.indices) { terms[number] = hasher.hash(slots[number]) }
+        return terms
       }
-      sum &+= XXH3.hash(writer.bytes)
+      epoch = current
     }
-    return Int64(bitPattern: sum)
+    return Int64(bitPattern: titles.reduce(0, &+) &+ terms.reduce(0, &+))
+  }
+}
+
+private struct TermsHasher {
+  private var writer = ByteWriter()
+  /// Most windows name the same countries.
+  private var sortedSets = BoundedCache<Set<String>, [String]>(capacity: 256)
+
+  mutating func hash(_ slot: Shelf.Slot) -> UInt64 {
+    guard slot.isEncoded || slot.rights != nil else { return 0 }
+    let windows = (slot.rights?.windows ?? []).map { (window: $0, names: [sorted($0.territories), sorted($0.plans)]) }
+    writer.removeAll()
+    writer.lengthPrefixed(slot.id)
+    writer.flag(slot.isEncoded)
+    writer.int64(slot.durationMilliseconds ?? -1)
+    writer.int64(slot.rights?.takeDown?.atMilliseconds ?? -1)
+    writer.list(windows) { writer, entry in
+      writer.uuid(entry.window.id)
+      writer.flag(entry.window.isBlackout)
+      for names in entry.names { writer.list(names) { $0.lengthPrefixed($1) } }
+      for time in [entry.window.startsAt, entry.window.endsAt] { writer.int64(time ?? .min) }
+    }
+    return XXH3.hash(writer.bytes)
+  }
+
+  private mutating func sorted(_ names: Set<String>) -> [String] {
+    if let known = sortedSets.get(names) { return known }
+    let sorted = names.sorted()
+    sortedSets.set(names, sorted)
+    return sorted
   }
 }
 

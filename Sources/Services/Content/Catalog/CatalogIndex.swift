@@ -24,6 +24,8 @@ final class CatalogIndex {
   private static let pageChanges = 256
   /// Titles that are read again in one round.
   private static let maxReread = 512
+  /// Titles and episodes that are taken in one turn of the loop, at up to 30 microseconds each.
+  private static let entriesPerTurn = 128
   /// Up to this many starting nodes each scan for themselves.
   private static let maxUnsharedScans = 6
 
@@ -32,19 +34,17 @@ final class CatalogIndex {
   let store: CatalogStore
   let world: World
   /// While a sweep is under way: the titles that were read again since it began, of which it may have older rows.
-  var followed: Set<String>?
+  var followed: ShardedDictionary<Bool>?
   var episodes = EpisodeKnowledge.none
-  /// Titles that are live from some time on, milliseconds since 1970.
-  private var scheduled: [String: Int64] = [:]
-  /// Titles that are to be read again.
-  private var stale: Set<String> = []
+  private var stale = StaleTitles()
+  private var entriesSincePause = 0
   /// The changes that the first look has taken and the second has not passed yet.
   private var seen: Set<UUID> = []
   private var followedUntil: Int64
   private var checkedUntil: Int64
   private(set) var caughtUpAt: Instant
   private var sweeps: SweepSchedule
-  private var digest = CatalogDigest()
+  private let digest = CatalogDigest()
   private let sweepSharers: () -> Int
   private let nodeCount: () -> Int
   /// As it was when the current round began.
@@ -86,7 +86,7 @@ final class CatalogIndex {
       let wasShared = sharesScans
       guard try await OutagePolicy.acceptingOneReplica(sweep).hadQuorum, hadQuorum, !wasShared else { return }
       if sweepSharers() > 1 {
-        record.digest = digest.value(with: shelf)
+        record.digest = try await digest.value(with: shelf, workers: world.workers)
         try await record.publish(in: store.session)
       }
     }
@@ -106,7 +106,7 @@ final class CatalogIndex {
       if !covering.isEmpty { sweeps.waitForOther(now: world.clock.now, random: world.entropy.next) }
       return
     }
-    guard published == digest.value(with: shelf) else { return }
+    guard try await published == digest.value(with: shelf, workers: world.workers) else { return }
     sometimes("catalogue confirmed by another node's sweep")
     sweeps.began(now: world.clock.now)
     sweeps.ended(now: world.clock.now)
@@ -115,25 +115,43 @@ final class CatalogIndex {
   /// For who takes longer than a round should.
   func keepUpIfDue() async throws {
     if world.clock.now - caughtUpAt >= Self.followInterval { try await keepUp() }
+    try await search.commitIfFull()
+  }
+
+  /// Counts work, and leaves the loop to others after a turn's share.
+  func pace(entries: Int = 1) async throws {
+    entriesSincePause += entries
+    guard entriesSincePause >= Self.entriesPerTurn else { return }
+    entriesSincePause = 0
+    try await world.spawner.sleep(.zero)
   }
 
   private func keepUp() async throws {
-    shelf.keepTime()
+    try await keepTime()
     if knownUpheavals != upheavals() {
       knownUpheavals = upheavals()
       store.changes.owe(TitleChange.all)
     }
     try await follow()
     await store.changes.tell()
-    let now = world.clock.wallMilliseconds
-    stale.formUnion(scheduled.filter { $0.value <= now }.keys)
     search.followCharts()
-    try await reread(Array(stale.sorted().prefix(Self.maxReread)))
+    try await reread(stale.latest(Self.maxReread))
     try await search.commit()
     caughtUpAt = world.clock.now
   }
 
   // MARK: What changes
+
+  /// A title whose schedule has come is read again, since the index needs its synopsis.
+  private func keepTime() async throws {
+    while case let due = shelf.keepTime(), !due.isEmpty {
+      for slot in due.lazy.map({ self.shelf.slots[$0] }) where !slot.isEpisode {
+        let isLive = slot.card?.title.isLive(atMilliseconds: world.clock.wallMilliseconds) ?? false
+        if isLive != slot.isListed { stale.insert(slot.id) }
+      }
+      try await pace(entries: due.count)
+    }
+  }
 
   private func follow() async throws {
     let now = world.clock.wallMilliseconds
@@ -161,7 +179,7 @@ final class CatalogIndex {
     let from = (since - Self.lateness) / Self.firstGrid * Self.firstGrid
     let until = ((world.clock.wallMilliseconds + Self.overlap) / Self.firstGrid + 1) * Self.firstGrid
     try await read(from: from, until: until, maxAge: .zero) { _ in true }
-    try await reread(stale.sorted())
+    while case let ids = stale.latest(Self.maxReread), !ids.isEmpty { try await reread(ids) }
   }
 
   private func read(from: Int64, until: Int64, maxAge: Duration, isNew: (UUID) -> Bool) async throws {
@@ -173,63 +191,55 @@ final class CatalogIndex {
       if !stretch.found.allSatisfy({ seen.contains($0.id) || $0.videoID == TitleChange.all }) {
         stretch = try await store.changes.read(after: start, until: until, limit: Self.pageChanges)
       }
-      for change in stretch.found where isNew(change.id) { take(change) }
+      for change in stretch.found where isNew(change.id) { try await take(change) }
     }
   }
 
   /// A new title is taken as its change has it. Of two that differ only the store knows which stands.
-  private func take(_ change: TitleChange) {
+  private func take(_ change: TitleChange) async throws {
     let known = shelf[change.videoID]?.card
     if change.videoID == TitleChange.all {
       doubt()
     } else if sharesScans {
       // A replayed change may have been undone since.
       stale.insert(change.videoID)
-      followed?.insert(change.videoID)
+      followed?[change.videoID] = true
     } else if let title = change.title, known.map({ $0.digest == title.hashValue }) ?? true {
-      set(title, as: title.id)
+      try await set(title, as: title.id)
+      // Only the job commits, and a request may replay changes.
+      if episodes == .whole { try await search.commitIfFull() }
     } else {
       stale.insert(change.videoID)
+      try await pace()
     }
   }
 
   func reread(_ ids: [String]) async throws {
-    let linked = episodesLinked(to: ids)
+    let linked = ids.map { shelf[$0]?.episodes ?? [] }
     let titles = Dictionary(try await store.titles(ids).map { ($0.id, $0) }) { first, _ in first }
-    let (encoded, rights) = (try await store.encoded(ids), try await store.rights(ids))
-    stale.subtract(ids)
-    followed?.formUnion(ids)
-    for (id, rights) in zip(ids, rights) {
-      shelf.set(rights: rights, encode: encoded[id], of: id)
-      set(titles[id], as: id)
-      // An edit links its episodes at once. If one is removed before this node reads the series, no card has listed it.
-      let removed = linked[id]?.subtracting(titles[id]?.episodes.map(\.id) ?? []) ?? []
-      for episode in removed.sorted() where shelf.series(of: episode) == id {
-        shelf.link(episode, to: nil)
-        stale.insert(episode)
-      }
+    let encoded = try await store.encoded(ids)
+    let rights = try await store.rights(ids)
+    for (index, id) in ids.enumerated() {
+      stale.remove(id)
+      followed?[id] = true
+      shelf.set(rights: rights[index], encode: encoded[id], of: id)
+      try await set(titles[id], as: id, linkedBefore: linked[index])
     }
   }
 
-  /// By the ID of their series.
-  private func episodesLinked(to ids: [String]) -> [String: Set<String>] {
-    let numbers = Set(ids.filter { shelf[$0]?.card?.title.isSeries != false }.compactMap(shelf.number))
-    guard !numbers.isEmpty else { return [:] }
-    let slots = shelf.slots
-    var linked: [String: Set<String>] = [:]
-    for index in slots.indices {
-      guard let series = slots[index].series, numbers.contains(series) else { continue }
-      linked[slots[series].id, default: []].insert(slots[index].id)
-    }
-    return linked
-  }
-
-  func set(_ title: Title?, as id: String) {
+  /// - Parameter linkedBefore: the numbers of its episodes before it was read. An edit links its episodes at once, so
+  ///   one that is removed before this node reads the series was never on a card.
+  func set(_ title: Title?, as id: String, linkedBefore: [Int] = []) async throws {
     let before = shelf[id]?.card?.digest
-    stale.formUnion(shelf.set(title, as: id).filter { shelf[$0]?.card != nil })
+    for episode in shelf.set(title, as: id) where shelf[episode]?.card != nil { stale.insert(episode) }
     if shelf[id]?.card?.digest != before, let number = shelf.number(of: id) { digest.set(title, number: number) }
     search.set(shelf[id]?.isListed == true ? title : nil, as: id)
-    let isWaiting = title?.state == .live && title?.isLive(atMilliseconds: world.clock.wallMilliseconds) == false
-    scheduled[id] = isWaiting ? title?.liveFromMilliseconds : nil
+    let listed = Set(linkedBefore.isEmpty ? [] : title?.episodes.map(\.id) ?? [])
+    let removed = linkedBefore.map { shelf.slots[$0].id }.filter { !listed.contains($0) }
+    for episode in removed.sorted() where shelf.series(of: episode) == id {
+      shelf.link(episode, to: nil)
+      stale.insert(episode)
+    }
+    try await pace(entries: 1 + max(linkedBefore.count, title?.episodes.count ?? 0))
   }
 }

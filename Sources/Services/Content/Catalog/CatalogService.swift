@@ -78,6 +78,9 @@ public final class CatalogService: TitleSource {
     ]
   }
 
+  /// `Shelf.slotVisits`, for the simulator.
+  public var slotVisits: Int { shelf.slotVisits }
+
   /// Has every node read a title again.
   public func touched(_ videoID: String) {
     store.changes.owe(videoID)
@@ -114,8 +117,25 @@ public final class CatalogService: TitleSource {
   // MARK: Searching
 
   /// A page of what a request's query finds, as JSON.
-  func search(_ request: WebRequest) throws -> [UInt8] {
-    var query = try SearchQuery(request.query, filter: filter(for: request))
+  func search(_ request: WebRequest) async throws -> [UInt8] {
+    try await withAudience(of: request) { try page(of: request, for: $0) }
+  }
+
+  func suggestions(_ request: WebRequest) async throws -> [String] {
+    try await withAudience(of: request) {
+      try index.search.index.suggestions(for: request.query["q"].text(), filter: filter(of: request, for: $0))
+    }
+  }
+
+  private func withAudience<Found>(of request: WebRequest, _ search: (SearchAudience) throws -> Found) async throws
+    -> Found
+  {
+    guard shelf.isWhole else { throw Shelf.notReady }
+    return try await SearchAudience.of(shelf.viewer(of: request), shelf: shelf, world: world, search)
+  }
+
+  private func page(of request: WebRequest, for audience: SearchAudience) throws -> [UInt8] {
+    var query = try SearchQuery(request.query, filter: filter(of: request, for: audience))
     let asked = request.head.target.parameters.filter { !["cursor", "limit", "facets"].contains($0.name) }
     let cursors = Cursors(of: asked.map { $0.name + "=" + $0.value }.sorted().joined(separator: "&"))
     query.offset = try cursors.offset(request.query)
@@ -125,10 +145,9 @@ public final class CatalogService: TitleSource {
     let language = try request.profile.language
     query.genreTranslations = genres.translations(in: language, for: request.head)
     let found = index.search.index.search(query)
-    let viewer = try shelf.viewer(of: request)
     var writer = ByteWriter(reserving: 256 * query.limit)
     writer.append(#"{"titles":["# as StaticString)
-    for hit in found.hits.prefix(limit) { write(hit, for: viewer, in: language, to: &writer) }
+    for hit in found.hits.prefix(limit) { write(hit, for: audience, in: language, to: &writer) }
     writer.uint8(UInt8(ascii: "]"))
     var rest = SearchPage(
       facets: found.facets.map { Facets($0) }, correction: found.correction, isPartial: found.isPartial ? true : nil,
@@ -137,24 +156,19 @@ public final class CatalogService: TitleSource {
     return writer.take()
   }
 
-  /// What the request's viewer is shown.
-  func filter(for request: WebRequest) throws -> SearchFilter {
-    guard shelf.isWhole else { throw Shelf.notReady }
-    var filter = SearchFilter()
+  private func filter(of request: WebRequest, for audience: SearchAudience) throws -> SearchFilter {
+    var filter = audience.filter(isAvailable: try request.query.optional("available")?.boolean())
     let maturity = Maturity(level: try request.profile.maturityLevel)
     if maturity < .adult { filter.maxMaturity = UInt8(maturity.rawValue) }
-    let viewer = try shelf.viewer(of: request)
-    let isAvailable = try request.query.optional("available")?.boolean()
-    filter.availability = index.search.availability(for: viewer, isAvailable: isAvailable)
-    filter.admitsEpisode = index.search.episodeCheck(for: viewer, mustBePlayable: isAvailable == true)
-    filter.ids = (try request.query.optional("person")?.text()).map {
-      shelf.titles(with: $0).map { shelf.slots[$0].id }
+    if let person = try request.query.optional("person")?.text() {
+      filter.restrict(toNumbers: shelf.titles(with: person))
     }
     return filter
   }
 
   /// Writes the next `SearchPage.Hit`.
-  private func write(_ hit: SearchHit, for viewer: Viewer, in language: String?, to writer: inout ByteWriter) {
+  private func write(_ hit: SearchHit, for audience: SearchAudience, in language: String?, to writer: inout ByteWriter)
+  {
     guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return }
     func add(_ lead: StaticString, _ value: JSON) {
       writer.append(lead)
@@ -166,9 +180,9 @@ public final class CatalogService: TitleSource {
       add(#","local_title":"#, .string(local))
     }
     writer.append(card.facts)
-    add(#","is_available":"#, .bool(shelf.isAvailable(number, to: viewer)))
+    add(#","is_available":"#, .bool(audience.isPlayable(number)))
     if let episode = hit.episodeID.flatMap(card.title.episode) {
-      let isAvailable = shelf.decision(on: episode.id, for: viewer).isPlayable
+      let isAvailable = shelf.decision(on: episode.id, for: audience.viewer).isPlayable
       add(#","matched_episode":"#, SearchPage.MatchedEpisode(episode: episode, isAvailable: isAvailable).json)
     }
     writer.append(#","highlights":["# as StaticString)

@@ -134,13 +134,18 @@ public final class TitleDeletions: Service {
 
   // MARK: Purging
 
-  private func isDue(_ title: Title) -> Bool {
-    (Self.deletion(of: title).undoUntilMilliseconds ?? .max) < world.clock.wallMilliseconds - Self.marginMilliseconds
+  private func isDue(_ title: Title) -> Bool { Self.isDue(title, at: world.clock.wallMilliseconds) }
+
+  private static func isDue(_ title: Title, at now: Int64) -> Bool {
+    (deletion(of: title).undoUntilMilliseconds ?? .max) < now - marginMilliseconds
   }
 
   private func purgeDue(_ round: JobRound) async throws {
     guard store.shelf.isWhole, round.owns("purge_titles") else { return }
-    await round.each(store.shelf.slots.filter { $0.card.map { isDue($0.title) } == true }.map(\.id), purge)
+    let due = try await store.shelf.read(on: world.workers) { slots in
+      slots.filter { $0.card.map { Self.isDue($0.title, at: slots.nowMilliseconds) } == true }.map(\.id)
+    }
+    await round.each(due, purge)
   }
 
   /// The rows go last, so an interrupted purge is repeated.
