@@ -16,21 +16,41 @@ import World
 /// Loop-bound.
 public final class BlockedTracks: Service {
   private struct Subjects: Sendable {
-    var blocked: [String] = []
+    /// Their durations, in steps.
+    private(set) var blocked: [String: Int64] = [:]
     /// The other titles that may share a track with one of them.
-    var equallyLong: [String] = []
+    private(set) var equallyLong: Set<String> = []
+    /// The IDs of both, the blocked ones first.
+    private(set) var all: [String] = []
+    private var steps: Set<Int64> = []
 
     init() {}
 
     init(_ slots: Shelf.Snapshot) {
-      let durations = Shelf.blockedEncodes(in: slots)
-      guard !durations.isEmpty else { return }
-      blocked = durations.keys.sorted()
-      let steps = Set(durations.values.map { $0 / BlockedTracks.durationStepMilliseconds }.flatMap { $0 - 1...$0 + 1 })
-      for slot in slots where slot.isEncoded && durations[slot.id] == nil {
-        let step = (slot.durationMilliseconds ?? 0) / BlockedTracks.durationStepMilliseconds
-        if steps.contains(step), equallyLong.count < BlockedTracks.maxCompared { equallyLong.append(slot.id) }
+      for slot in slots where slots.isBlocked(slot) { blocked[slot.id] = Self.step(of: slot) }
+      guard !blocked.isEmpty else { return }
+      all = blocked.keys.sorted()
+      steps = Set(blocked.values.flatMap { $0 - 1...$0 + 1 })
+      for slot in slots where isEquallyLong(slot) && equallyLong.count < BlockedTracks.maxCompared {
+        equallyLong.insert(slot.id)
+        all.append(slot.id)
       }
+    }
+
+    /// Whether a slot that has changed leaves them as they are.
+    func agree(with slot: Shelf.Slot, isBlocked: Bool) -> Bool {
+      blocked[slot.id] == (isBlocked ? Self.step(of: slot) : nil)
+        && equallyLong.contains(slot.id) == isEquallyLong(slot)
+    }
+
+    func contains(_ id: String) -> Bool { blocked[id] != nil || equallyLong.contains(id) }
+
+    private func isEquallyLong(_ slot: Shelf.Slot) -> Bool {
+      slot.isEncoded && steps.contains(Self.step(of: slot)) && blocked[slot.id] == nil
+    }
+
+    private static func step(of slot: Shelf.Slot) -> Int64 {
+      (slot.durationMilliseconds ?? 0) / BlockedTracks.durationStepMilliseconds
     }
   }
 
@@ -43,6 +63,8 @@ public final class BlockedTracks: Service {
   private static let durationStepMilliseconds: Int64 = 100
   private static let maxCompared = 100_000
   private static let maxReadsInRound = 100
+  /// After more changes of the shelf, a worker thread looks through all of it.
+  private static let maxChangesOnLoop = 512
   /// A new encode of a known title may not show on the shelf.
   private static let rereadInterval = Duration.seconds(60)
   private static let retryPause = Duration.seconds(5)
@@ -55,10 +77,12 @@ public final class BlockedTracks: Service {
   private let world: World
   private let hasCaches: () -> Bool
   private var subjects = Subjects()
-  private var shelfEpoch: Int?
-  private var encodes: [String: Encode] = [:]
-  private var nextReads: [String: Instant] = [:]
+  private var shelfEpoch = 0
+  private var encodes = ShardedDictionary<Encode>()
+  private var nextReads = ShardedDictionary<Instant>()
   private var tracks: Set<PublishedFile> = []
+  /// Whether `subjects` or `encodes` have changed since `tracks` was made.
+  private var areTracksStale = false
   /// Nil once every blocked title has been read.
   private var loadingDeadline: Instant?
 
@@ -85,36 +109,63 @@ public final class BlockedTracks: Service {
   private func refresh(_ round: JobRound) async throws {
     guard loadingDeadline != nil || hasCaches() else { return }
     let isShelfWhole = shelf.isWhole
-    var hasChanged = try await followShelf()
+    try await followShelf()
     let now = world.clock.now
-    let all = subjects.blocked + subjects.equallyLong
-    let unread = all.filter { nextReads[$0] == nil }
-    let due = unread + all.filter { id in nextReads[id].map { $0 <= now } == true }
+    let due = subjects.all.isEmpty ? [] : try await dueForReading(at: now)
     await round.each(Array(due.prefix(Self.maxReadsInRound))) { id in
       nextReads[id] = now + Self.retryPause
-      if try await read(id) { hasChanged = true }
+      if try await read(id) { areTracksStale = true }
       nextReads[id] = now + Self.rereadInterval
     }
-    if isShelfWhole, subjects.blocked.allSatisfy({ nextReads[$0] != nil }) { loadingDeadline = nil }
-    guard hasChanged else { return }
-    tracks = Set(subjects.blocked.flatMap { encodes[$0]?.tracks ?? [] })
-    for id in subjects.equallyLong { tracks.subtract(encodes[id]?.tracks ?? []) }
+    if areTracksStale { try await findTracks() }
+    let isBlockedUnread = due.dropFirst(Self.maxReadsInRound).contains {
+      subjects.blocked[$0] != nil && nextReads[$0] == nil
+    }
+    if isShelfWhole, !isBlockedUnread { loadingDeadline = nil }
   }
 
-  /// - Returns: whether the subjects have changed.
-  private func followShelf() async throws -> Bool {
-    let epoch = shelf.titlesEpoch + shelf.termsEpoch
-    guard epoch != shelfEpoch else { return false }
-    let old = subjects
-    subjects = try await shelf.read(on: world.workers) { Subjects($0) }
+  /// One more than a round reads. Those that were never read come first.
+  private func dueForReading(at now: Instant) async throws -> [String] {
+    try await world.workers.run { [all = subjects.all, nextReads] in
+      let unread = all.filter { nextReads[$0] == nil }
+      let due = unread + all.filter { id in nextReads[id].map { $0 <= now } == true }
+      return Array(due.prefix(Self.maxReadsInRound + 1))
+    }
+  }
+
+  private func findTracks() async throws {
+    tracks = try await world.workers.run { [subjects, encodes] in
+      var tracks = Set(subjects.blocked.keys.flatMap { encodes[$0]?.tracks ?? [] })
+      for id in subjects.equallyLong { tracks.subtract(encodes[id]?.tracks ?? []) }
+      return tracks
+    }
+    areTracksStale = false
+  }
+
+  private func followShelf() async throws {
+    let epoch = shelf.epoch
+    let changed = shelf.changes(since: shelfEpoch, limit: Self.maxChangesOnLoop)?.map { shelf.slots[$0] }
+    if changed?.allSatisfy({ subjects.agree(with: $0, isBlocked: shelf.slots.isBlocked($0)) }) != true {
+      try await findSubjects()
+    }
     shelfEpoch = epoch
-    guard subjects.blocked != old.blocked || subjects.equallyLong != old.equallyLong else { return false }
-    let kept = Set(subjects.blocked + subjects.equallyLong)
-    encodes = encodes.filter { kept.contains($0.key) }
-    nextReads = nextReads.filter { kept.contains($0.key) }
-    // A title that was only compared until now may have a newer encode.
-    for id in Set(subjects.blocked).subtracting(old.blocked) { nextReads[id] = nil }
-    return true
+  }
+
+  private func findSubjects() async throws {
+    let found = try await shelf.read(on: world.workers) { [old = subjects, encodes, nextReads] slots in
+      var found = (subjects: Subjects(slots), encodes: encodes, nextReads: nextReads)
+      for id in old.all where !found.subjects.contains(id) {
+        found.encodes[id] = nil
+        found.nextReads[id] = nil
+      }
+      // A title that was only compared until now may have a newer encode.
+      for id in found.subjects.blocked.keys where old.blocked[id] == nil { found.nextReads[id] = nil }
+      return found
+    }
+    subjects = found.subjects
+    encodes = found.encodes
+    nextReads = found.nextReads
+    areTracksStale = true
   }
 
   /// - Returns: whether its tracks have changed.

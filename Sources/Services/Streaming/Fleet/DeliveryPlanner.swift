@@ -38,12 +38,12 @@ final class DeliveryPlanner {
 
   func coordinate(_ round: JobRound) async throws {
     guard !registry.edges.isEmpty, shelf.isWhole, round.owns("delivery") else { return }
-    let scan = (epoch: shelf.titlesEpoch + shelf.termsEpoch, at: world.clock.now)
+    let scan = (epoch: shelf.epoch, at: world.clock.now)
     if let lastScan, !isOrderDue, lastScan.epoch == scan.epoch, scan.at - lastScan.at < Self.rescanInterval { return }
     let isComplete = try await inventory.refresh(in: round)
-    let titles = inventory.titles.filter { isAllowed($0.key) }
-    let allowed = try await world.workers.run {
-      KeySet(titles.values.flatMap(\.files.items).map(\.file.cacheKey)).encoded
+    let titles = inventory.titles
+    let allowed = try await shelf.read(on: world.workers) { slots in
+      KeySet(titles.filter { slots.isAllowed($0.key) }.flatMap(\.value.files.items).map(\.file.cacheKey)).encoded
     }
     // Each order writes it anew, in case two planners have deleted each other's pages.
     if isOrderDue || EdgeList.version(of: allowed) != directory.versions[.allowed] {
@@ -51,7 +51,9 @@ final class DeliveryPlanner {
         try await documents.write(allowed, as: .allowed, replacing: directory.versions)
         guard isComplete, isOrderDue else { return }
         try await documents.announce()
-        try await order(works(of: titles))
+        var works = try await shelf.read(on: world.workers) { Self.works(of: titles, $0) }
+        defer { world.workers.discard(exchange(&works, with: [])) }
+        try await order(works)
       }
     }
     if isComplete { lastScan = scan }
@@ -101,13 +103,16 @@ final class DeliveryPlanner {
     let due = registry.edges.regions.keys.filter { isDue($0) && round.owns("delivery/\($0)") }.sorted()
     guard !due.isEmpty else { return }
     var loaded: (order: String, works: [Work])?
+    defer { world.workers.discard(loaded.take()) }
     await round.each(due) { region in
       try await publishing {
         // The node's own list may lack a change that was made just before the request for a plan.
         try await registry.followStrictly()
         guard isDue(region), let order = directory.order else { return }
         if loaded?.order != order.version {
-          loaded = (order.version, works(of: try await inventory.stored().filter { isAllowed($0.key) }))
+          let titles = try await inventory.stored()
+          loaded = (order.version, try await shelf.read(on: world.workers) { Self.works(of: titles, $0) })
+          world.workers.discard(titles)
         }
         let edges = registry.edges.records(in: region)
         guard let digest = registry.edges.digests[region], let works = loaded?.works else { return }
@@ -139,24 +144,27 @@ final class DeliveryPlanner {
     try await directory.refresh()
   }
 
-  /// An episode is taken down with its series.
-  private func isAllowed(_ videoID: String) -> Bool {
-    [videoID, shelf.series(of: videoID)].compactMap { $0.flatMap { shelf[$0] } }.allSatisfy {
-      $0.rights?.takeDown == nil && $0.card?.title.state != .withdrawn && !shelf.isDeleted($0.id)
-    }
-  }
-
-  private func works(of titles: [String: TitleFiles]) -> [Work] {
-    let now = world.clock.wallMilliseconds
+  private static func works(of titles: ShardedDictionary<TitleFiles>, _ slots: Shelf.Snapshot) -> [Work] {
+    let now = slots.nowMilliseconds
     var works: [String: Work] = [:]
-    for (videoID, files) in titles.sorted(by: { $0.key < $1.key }) {
-      let id = shelf.series(of: videoID) ?? videoID
+    for (videoID, files) in titles.sorted(by: { $0.key < $1.key }) where slots.isAllowed(videoID) {
+      let id = slots[videoID]?.series.map { slots[$0].id } ?? videoID
       // An encode of which the catalogue says nothing can be played.
-      let title = shelf[id]?.card?.title ?? Title(id: id, title: "")
-      guard title.isLive(atMilliseconds: now + Self.launchLeadMilliseconds) else { continue }
+      let title = slots[id]?.card?.title ?? Title(id: id, title: "")
+      guard title.isLive(atMilliseconds: now + launchLeadMilliseconds) else { continue }
       let work = Work(id: id, popularity: Double(title.popularity) / 1000, isLive: title.isLive(atMilliseconds: now))
       works[id, default: work].encodes.append((videoID, files))
     }
     return works.values.sorted { $0.id < $1.id }
+  }
+}
+
+extension Shelf.Snapshot {
+  /// An episode is taken down with its series.
+  fileprivate func isAllowed(_ videoID: String) -> Bool {
+    guard let slot = self[videoID] else { return true }
+    return [slot, slot.series.map { self[$0] }].compactMap(\.self).allSatisfy {
+      $0.rights?.takeDown == nil && $0.card?.title.state != .withdrawn && $0.card?.title.deletedAtMilliseconds == nil
+    }
   }
 }

@@ -61,7 +61,7 @@ final class Inventory {
   private static let retryPause = Duration.seconds(20)
 
   /// By video ID.
-  private(set) var titles: [String: TitleFiles] = [:]
+  private(set) var titles = ShardedDictionary<TitleFiles>()
   private var isLoaded = false
   private var retries: [String: Instant] = [:]
   private let session: AvailableSession
@@ -79,31 +79,38 @@ final class Inventory {
   func refresh(in round: JobRound) async throws -> Bool {
     if !isLoaded { titles = try await stored() }
     isLoaded = true
-    var published: [String: [String]] = [:]
+    let now = world.clock.now
+    retries = retries.filter { $0.value > now }
+    var published: [String] = []
+    var changed: [(id: String, roots: [String])] = []
     try await session.scan(EncodeTable.page(.files), pageRows: 500, spawner: world.spawner) { rows in
       for row in rows {
-        published[try row.videoID] = [try row.dashPath, try row.hlsPath, try row.trickPlayPath].compactMap(\.self)
+        let id = try row.videoID
+        let roots = [try row.dashPath, try row.hlsPath, try row.trickPlayPath].compactMap(\.self)
+        published.append(id)
+        guard changed.count <= Self.maxInspectedAtOnce, titles[id]?.roots != roots, retries[id] == nil else { continue }
+        changed.append((id, roots))
       }
       return true
     }
-    for id in titles.keys.sorted() where published[id] == nil {
+    let gone = try await world.workers.run { [titles, published] in
+      Set(titles.map(\.key)).subtracting(published).sorted()
+    }
+    for id in gone {
       _ = try await session.execute("DELETE FROM marquee.delivery_titles WHERE video_id = ?", [.text(id)])
       titles[id] = nil
     }
-    let now = world.clock.now
-    retries = retries.filter { $0.value > now }
-    let changed = published.filter { titles[$0.key]?.roots != $0.value && retries[$0.key] == nil }.keys.sorted()
-    await round.each(Array(changed.prefix(Self.maxInspectedAtOnce))) { id in
-      retries[id] = now + Self.retryPause
-      try await inspect(id, roots: published[id] ?? [])
+    await round.each(Array(changed.prefix(Self.maxInspectedAtOnce))) { id, roots in
+      retries[id] = world.clock.now + Self.retryPause
+      try await inspect(id, roots: roots)
       retries[id] = nil
     }
     return changed.count <= Self.maxInspectedAtOnce
   }
 
   /// What the last `refresh` on any node has found, by video ID.
-  func stored() async throws -> [String: TitleFiles] {
-    var titles: [String: TitleFiles] = [:]
+  func stored() async throws -> ShardedDictionary<TitleFiles> {
+    var titles = ShardedDictionary<TitleFiles>()
     try await session.scan("SELECT * FROM marquee.delivery_titles", pageRows: 200, spawner: world.spawner) { rows in
       for row in rows {
         guard let files: Blob = try row.optional("files") else { continue }
