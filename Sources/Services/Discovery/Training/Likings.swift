@@ -41,7 +41,10 @@ final class Likings {
 
   /// The next refresh reads everything.
   func removeAll() {
-    (all, count, epochs, readAt) = ([:], 0, [:], nil)
+    if !all.isEmpty { world.workers.discard(exchange(&all, with: [:])) }
+    count = 0
+    epochs = [:]
+    readAt = nil
     accounts = [:]
   }
 
@@ -49,7 +52,10 @@ final class Likings {
     var current: [UUID: Int64] = [:]
     try await scan(ProfileEpochs.all(maxRows: Self.maxProfiles)) { current[$0.key, default: 0] ^= $0.value }
     if let readAt, world.clock.now - readAt < Self.maxAge, !all.isEmpty {
-      for id in Set(current.keys).union(epochs.keys).filter({ current[$0] != epochs[$0] }).sorted() {
+      let changed = try await world.workers.run { [current, epochs] in
+        Set(current.keys).union(epochs.keys).filter { current[$0] != epochs[$0] }.sorted()
+      }
+      for id in changed {
         try await read(id)
         try await world.spawner.sleep(.milliseconds(2))
       }
@@ -65,7 +71,7 @@ final class Likings {
 
   /// Profiles are stored by account, so new ones take a scan.
   private func findAccounts() async throws {
-    var missing = Set(all.keys.lazy.filter { self.accounts[$0] == nil })
+    var missing = try await world.workers.run { [all, accounts] in Set(all.keys.filter { accounts[$0] == nil }) }
     guard !missing.isEmpty else { return }
     try await scan(
       ProfileTable.accounts(maxRows: Self.maxProfileRows), until: { missing.isEmpty },

@@ -77,15 +77,17 @@ public final class TrainingService {
   func follow() async throws {
     let wanted = try await published(in: session, maxAge: .seconds(1.5))
     guard wanted.version > current?.version ?? 0, world.clock.now >= nextFetch else { return }
-    var bytes: [UInt8] = []
+    var pieces: [ArraySlice<UInt8>] = []
     for part in 0..<wanted.parts {
       let rows = try await session.sharing(maxAge: .seconds(1.5)).execute(
         "SELECT bytes FROM marquee.recommender_parts WHERE version = ? AND part = ?",
         [.int(wanted.version), .int(part)])
       guard let piece: Blob = try rows.first?.optional("bytes") else { break }
-      bytes += piece.bytes.prefix(Self.partBytes)
+      pieces.append(piece.bytes.prefix(Self.partBytes))
     }
-    if let recommender = try await world.workers.run({ [bytes] in try? Recommender(bytes) }) {
+    if let recommender = try await world.workers.run({ [pieces] in
+      try? Recommender(pieces.reduce(into: []) { $0 += $1 })
+    }) {
       current = (wanted.version, recommender)
     } else {
       // Pieces are missing yet, or damaged until the next training.
