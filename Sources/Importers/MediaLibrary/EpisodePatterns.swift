@@ -117,7 +117,7 @@ struct EpisodePatterns {
   private func bareNumber(from start: Int) -> Match? {
     let numbers = (start..<tokens.count).filter(isCandidate)
     let tags = tokens.tagsStart(from: start)
-    let inTitle = numbers.filter { $0 < tags && !isInBrackets($0) }
+    let inTitle = numbers.filter { $0 < tags && !tokens.isInBrackets($0) }
     if let at = inTitle.first, at == start, start == 0 || tokens.digits(at) > 1, let match = numbered(at) {
       return match
     }
@@ -134,10 +134,6 @@ struct EpisodePatterns {
   }
 
   private func followsDash(_ at: Int) -> Bool { [" - ", " – ", "_-_"].contains(tokens.gap(at)) }
-
-  private func isInBrackets(_ at: Int) -> Bool {
-    tokens.prefix(before: at).last(where: "[](){}".contains).map("[({".contains) ?? false
-  }
 
   private func numbered(_ at: Int) -> Match? {
     guard let number = tokens.number(at) else { return nil }

@@ -9,7 +9,12 @@ struct NameTokens {
     let gap: String
     let range: Range<Int>
     let number: Int?
+    /// Whether the last bracket before it is an opening one.
+    let isInBrackets: Bool
   }
+
+  /// The opening ones first.
+  private static let brackets = Array("[({})]")
 
   private let characters: [Character]
   private var tokens: [Token] = []
@@ -29,7 +34,10 @@ struct NameTokens {
       while at < characters.count, Self.continuesRun(characters[at], after: first) { at += 1 }
       let text = isTimes ? "x" : String(characters[start..<at]).lowercased()
       let number = first.isASCIIDigit && text.utf8.count <= 9 ? Int(text) : nil
-      tokens.append(Token(text: text, gap: String(characters[gapStart..<start]), range: start..<at, number: number))
+      let gap = characters[gapStart..<start]
+      let bracket = gap.last(where: Self.brackets.contains)
+      let isInBrackets = bracket.map(Self.brackets.prefix(3).contains) ?? tokens.last?.isInBrackets ?? false
+      tokens.append(Token(text: text, gap: String(gap), range: start..<at, number: number, isInBrackets: isInBrackets))
       gapStart = at
     }
   }
@@ -45,6 +53,7 @@ struct NameTokens {
 
   func text(_ at: Int) -> String { indices.contains(at) ? tokens[at].text : "" }
   func number(_ at: Int) -> Int? { indices.contains(at) ? tokens[at].number : nil }
+  func isInBrackets(_ at: Int) -> Bool { indices.contains(at) && tokens[at].isInBrackets }
   func digits(_ at: Int) -> Int { number(at) == nil ? 0 : tokens[at].range.count }
 
   /// The gap before a token; at `count`, what follows the last one.
