@@ -94,6 +94,7 @@ struct SimulatorRuns {
     case [OperatorRun.name]: report = OperatorRun(seed: seed.number, log: log).run()
     case [StripeRun.name]: report = StripeRun(seed: seed.number, log: log).run()
     case [CatalogRun.name]: report = CatalogRun(seed: seed.number, log: log).run()
+    case [LargeCatalogRun.name]: report = LargeCatalogRun(seed: seed.number, log: log).run()
     case [ViewerRun.name]: report = ViewerRun(seed: seed.number, log: log).run()
     case [DatacenterRun.name]: report = DatacenterRun(seed: seed.number, renewals: size, log: log).run()
     case [PremiereRun.name]: report = PremiereRun(seed: seed.number, startsPerSecond: size, log: log).run()
