@@ -53,7 +53,7 @@ final class SearchAudience {
     return filter
   }
 
-  /// Of an episode, or of a title that is shown.
+  /// - Parameter number: an episode, or a title that is shown.
   func isPlayable(_ number: Int) -> Bool {
     if let visibility { return visibility.isPlayable(number) }
     guard let slot = visit(number) else { return true }

@@ -42,23 +42,28 @@ import Titles
     #expect(waited == 20 + 10 + 3 * 40)
   }
 
-  @Test func copiesHaveOneDigestInWhateverOrderTheyWereLoaded() {
-    func digest(_ titles: [Title], encoded: String? = nil) -> Int64 {
-      let shelf = Shelf(clock: TestNet().clock)
-      var digest = CatalogDigest()
+  @Test func copiesHaveOneDigestInWhateverOrderTheyWereLoaded() throws {
+    func digest(_ titles: [Title], encoded: String? = nil) throws -> Int64 {
+      let loop = TestLoop()
+      let shelf = Shelf(clock: loop.clock)
+      let digest = CatalogDigest()
       for (number, title) in titles.enumerated() {
         shelf.set(title, as: title.id)
         digest.set(title, number: number)
       }
-      if let encoded { shelf.set(rights: nil, isEncoded: true, of: encoded) }
-      return digest.value(with: shelf)
+      let value = { try loop.run { try await digest.value(with: shelf, workers: loop.world.workers) } }
+      guard let encoded else { return try value() }
+      // A change after the first value must count too.
+      _ = try value()
+      shelf.set(rights: nil, isEncoded: true, of: encoded)
+      return try value()
     }
     let first = Title(id: "a", title: "A")
     let second = Title(id: "b", title: "B")
     var draft = second
     draft.state = .draft
-    #expect(digest([first, second]) == digest([second, first]))
-    let others = [digest([first]), digest([first, draft]), digest([first, second], encoded: "a")]
-    #expect(!others.contains(digest([first, second])))
+    #expect(try digest([first, second]) == digest([second, first]))
+    let others = try [digest([first]), digest([first, draft]), digest([first, second], encoded: "a")]
+    #expect(try !others.contains(digest([first, second])))
   }
 }
