@@ -53,9 +53,8 @@ public final class LargeCatalogRun {
     var random = SeededGenerator(seed: ~seed)
     let countries = Self.mainCountries + [Self.sparseCountry, Self.sparseCountry, Self.launchCountry]
     viewers = countries.enumerated().map { number, country in
-      Viewer(
-        account: ViewerAccount(number: number), country: country, plan: ["basic", "standard", "premium"][random.below(3)],
-        isChild: random.oneIn(2))
+      let plan = ["basic", "standard", "premium"][random.below(3)]
+      return Viewer(account: ViewerAccount(number: number), country: country, plan: plan, isChild: random.oneIn(2))
     }
     self.random = random
     cluster.changeModules = { [unowned self] in countingVisits($0) }
