@@ -98,8 +98,9 @@ import Web
     let trainer = node("1", trains: true)
     let round = JobRound(spawner: company.loop.world.spawner) { _ in true }
     let outcome = company.loop.world.start { try await trainer.trainIfDue(round) }
-    // Up to where it waits for the worker.
-    while company.loop.executor.run() {}
+    // Up to where it has the lease, and waits for the worker.
+    var hasLease: Bool { !company.bed.rows("SELECT fence FROM marquee_strong.recommenders").isEmpty }
+    while company.loop.executor.run() || (!hasLease && company.loop.completions.run()) {}
     #expect(company.bed.rows("SELECT fence FROM marquee_strong.recommenders") == ["1"])
     try company.cql("UPDATE marquee_strong.recommenders SET fence = 2 WHERE name = 'home' IF fence = 1")
     company.loop.drain()
