@@ -1,5 +1,7 @@
 // One answer: the weights of all that was seen are added up, the best scores win, and what is missing then is popular.
 
+import Base
+
 /// A title that a profile has watched or picked.
 public struct SeenTitle: Equatable, Sendable {
   public var id: String
@@ -25,35 +27,32 @@ extension Recommender {
   /// The best titles for a profile, none of which it has seen.
   /// - Parameters:
   ///   - seen: ids that the recommender does not know say nothing. With none that it knows, popular titles come.
-  ///   - admits: whether a title may be shown to this viewer now. Asked of few titles.
+  ///   - admits: whether a title may be shown to this viewer now. The search ends when it has refused 1,000.
   public func recommendations(
     after seen: [SeenTitle], limit: Int, where admits: (String) -> Bool = { _ in true }
   ) -> [Recommendation] {
     let known = known(seen)
-    if known.count == 1, let found = strongest(after: known[0], limit: limit, where: admits) { return found }
+    var search = Search(titles: titles)
+    if known.count == 1, case .sparse(let rows) = weights {
+      // One title's own row needs no score for each of all others.
+      let one = known[0]
+      let best = search.best(limit, where: admits) { best in
+        for index in rows[one.number] where Int(rows.columns[index]) != one.number {
+          best.offer(Int(rows.columns[index]), one.weight * rows.values[index])
+        }
+      }
+      let found = best.map { Recommendation(id: titles[$0.title], score: $0.score, reason: titles[one.number]) }
+      return found + popular(limit - best.count, besides: known, best, &search, where: admits)
+    }
     var scores = [Float](repeating: 0, count: titles.count)
     for one in known { weights.add(one, to: &scores) }
     for one in known { scores[one.number] = -.infinity }
-    var best = BestTitles(limit: limit)
-    best.choose(among: scores.span) { admits(titles[$0]) }
-    let reasons = weights.reasons(for: best.found.map(\.title), among: known)
-    var found = zip(best.found, reasons).map { one, reason in
+    let best = search.best(limit, where: admits) { $0.choose(among: scores.span) }
+    let reasons = weights.reasons(for: best.map(\.title), among: known)
+    let found = zip(best, reasons).map { one, reason in
       Recommendation(id: titles[one.title], score: one.score, reason: reason.map { titles[$0] })
     }
-    addPopular(to: &found, scores: &scores, chosen: best, limit: limit, where: admits)
-    return found
-  }
-
-  /// The same for one title alone, of its own row, without a score for each of all others; nil where that has too few.
-  private func strongest(after one: Weights.Seen, limit: Int, where admits: (String) -> Bool) -> [Recommendation]? {
-    guard case .sparse(let rows) = weights else { return nil }
-    var best = BestTitles(limit: limit)
-    for index in rows[one.number] {
-      let (title, score) = (Int(rows.columns[index]), one.weight * rows.values[index])
-      if score > best.least, title != one.number, admits(titles[title]) { best.insert(title, score) }
-    }
-    guard best.found.count == limit else { return nil }
-    return best.found.map { Recommendation(id: titles[$0.title], score: $0.score, reason: titles[one.number]) }
+    return found + popular(limit - best.count, besides: known, best, &search, where: admits)
   }
 
   /// What was seen, by number and each title once, so that neither order nor repetition changes an answer.
@@ -65,25 +64,21 @@ extension Recommender {
     return known
   }
 
-  private func addPopular(
-    to found: inout [Recommendation], scores: inout [Float], chosen: BestTitles, limit: Int,
+  private func popular(
+    _ count: Int, besides seen: [Weights.Seen], _ chosen: [ScoredTitle], _ search: inout Search,
     where admits: (String) -> Bool
-  ) {
-    guard found.count < limit else { return }
-    for one in chosen.found { scores[one.title] = -.infinity }
-    for title in ranking where scores[title] > -.infinity && admits(titles[title]) {
-      found.append(Recommendation(id: titles[title], score: 0, reason: nil))
-      if found.count == limit { return }
-    }
+  ) -> [Recommendation] {
+    guard count > 0 else { return [] }
+    let taken = Set(seen.map(\.number) + chosen.map(\.title))
+    let found = search.first(count, of: ranking.lazy.filter { !taken.contains($0) }, number: \.self, where: admits)
+    return found.map { Recommendation(id: titles[$0], score: 0, reason: nil) }
   }
 
   /// Titles to show somebody of whom nothing is known, so that a few picks say much: popular ones, each of them not
   /// what the others would lead to. What is picked goes into `recommendations(after:)`.
   public func firstPicks(_ count: Int, where admits: (String) -> Bool = { _ in true }) -> [String] {
-    var candidates: [Int] = []
-    for title in ranking where candidates.count < Self.maxFirstPicks && admits(titles[title]) {
-      candidates.append(title)
-    }
+    var search = Search(titles: titles)
+    var candidates = search.first(Self.maxFirstPicks, of: ranking, number: \.self, where: admits)
     var scores = [Float](repeating: 0, count: titles.count)
     var picks: [String] = []
     while picks.count < count {
@@ -100,12 +95,43 @@ extension Recommender {
   private static let maxFirstPicks = 500
 }
 
+private typealias ScoredTitle = (title: Int, score: Float)
+
+/// Looks for admitted titles, the best first. It gives up for a viewer who may see very few, so that an answer's cost
+/// does not grow with the catalogue.
+private struct Search {
+  let titles: [String]
+  private(set) var refusalsLeft = 1000
+
+  mutating func first<Candidate>(
+    _ count: Int, of candidates: some Sequence<Candidate>, number: (Candidate) -> Int, where admits: (String) -> Bool
+  ) -> [Candidate] {
+    var found: [Candidate] = []
+    for candidate in candidates {
+      guard found.count < count, refusalsLeft > 0 else { break }
+      if admits(titles[number(candidate)]) { found.append(candidate) } else { refusalsLeft -= 1 }
+    }
+    return found
+  }
+
+  /// - Parameter offer: offers all scores. It is called a second time if one of the best is refused.
+  mutating func best(_ count: Int, where admits: (String) -> Bool, offer: (inout BestTitles) -> Void) -> [ScoredTitle] {
+    var best = BestTitles(limit: count)
+    offer(&best)
+    let found = first(count, of: best.found, number: \.title, where: admits)
+    guard found.count < count, best.found.count == count else { return found }
+    best = BestTitles(limit: 2 * count + refusalsLeft)
+    offer(&best)
+    return found + first(count - found.count, of: best.found.dropFirst(count), number: \.title, where: admits)
+  }
+}
+
 /// The highest scores above 0, the best first; among equals the first that came.
 private struct BestTitles {
   let limit: Int
-  private(set) var found: [(title: Int, score: Float)] = []
+  private(set) var found: [ScoredTitle] = []
   /// What a score must exceed to be among them.
-  private(set) var least: Float
+  private var least: Float
 
   init(limit: Int) {
     self.limit = limit
@@ -113,7 +139,7 @@ private struct BestTitles {
   }
 
   /// Most scores are far too low, so a stretch of them is looked at closely only when one of them is not.
-  mutating func choose(among scores: Span<Float>, where admits: (Int) -> Bool) {
+  mutating func choose(among scores: Span<Float>) {
     let stretch = 64
     for start in stride(from: 0, to: scores.count, by: stretch) {
       let range = start..<min(start + stretch, scores.count)
@@ -122,15 +148,14 @@ private struct BestTitles {
       let bar = least
       for title in range { high &+= unsafe scores[unchecked: title] > bar ? 1 : 0 }
       guard high > 0 else { continue }
-      for title in range where scores[title] > least && admits(title) { insert(title, scores[title]) }
+      for title in range { offer(title, scores[title]) }
     }
   }
 
-  mutating func insert(_ title: Int, _ score: Float) {
+  mutating func offer(_ title: Int, _ score: Float) {
+    guard score > least else { return }
     if found.count == limit { found.removeLast() }
-    var place = found.count
-    while place > 0, found[place - 1].score < score { place -= 1 }
-    found.insert((title, score), at: place)
+    found.insert((title, score), at: found.partitionPoint { $0.score >= score })
     if found.count == limit { least = found[limit - 1].score }
   }
 }
