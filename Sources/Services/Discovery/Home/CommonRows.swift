@@ -1,4 +1,4 @@
-// The rows that are the same for all who are the same viewer. They are made anew when the shelf changes.
+// The rows that are the same for one class of viewers.
 // Coming Soon is the only one with titles that cannot be played yet.
 
 import Base
@@ -9,56 +9,47 @@ final class CommonRows {
   /// So many playable titles fill a page only if rows share them. Fewer do not fill a single row.
   private static let smallCatalogue = 4..<60
 
-  private(set) var rows: [Row] = []
-  let choice: EditorsChoice
+  let shortlist: Shortlist
+  let featured: FeaturedTitles
+  let service: String
+  let rows: [Row]
   let isSmallCatalogue: Bool
-  /// The largest first.
-  var genres: [String] { rankings.genres }
   private var genreRows: [String: Row] = [:]
-  /// Most played in the viewer's region, then in the world.
-  private let played: [Int]
-  private let viewer: Viewer
-  private let rankings: Rankings
-  private let shelf: Shelf
+  private let rankings: () -> Rankings
 
-  /// - Parameter now: milliseconds since 1970.
-  init(
-    for viewer: Viewer, _ rankings: Rankings, _ collections: [TitleCollection], _ shelf: Shelf, service: String,
-    now: Int64
-  ) {
-    (self.viewer, self.rankings, self.shelf) = (viewer, rankings, shelf)
-    let admits = shelf.filter(for: viewer)
-    func shown(_ places: [Chart.Place]?) -> [Int] {
-      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter {
-        admits($0) && shelf.isAvailable($0, to: viewer)
-      }
-    }
-    let (here, world) = (shelf.charts[viewer.region], shelf.charts[Chart.world])
-    played = shown(here?.top) + shown(world?.top)
-    let leaving = rankings.ending.picks { number in
-      let then = shelf.decision(on: shelf.slots[number].id, for: viewer, at: now + Rankings.soonMilliseconds)
-      return then.refusal == .licence(.ended) && admits(number)
-    }
-    let trending = (shown(here?.trending) + shown(world?.trending)).picks(where: admits)
-    let popular = [played, rankings.popular].joined().picks(where: admits)
-    choice = EditorsChoice(collections, in: viewer.region, shelf, admits: admits)
+  /// - Parameter rankings: the current ones. Keeping a copy would keep all its arrays.
+  init(_ shortlist: Shortlist, _ featured: FeaturedTitles, service: String, rankings: @escaping () -> Rankings) {
+    self.shortlist = shortlist
+    self.featured = featured
+    self.service = service
+    self.rankings = rankings
+    func picks(_ order: Order) -> [Row.Pick] { shortlist[order]?.map { Row.Pick($0) } ?? [] }
+    let popular = (featured.played + (shortlist[.popular] ?? [])).picks()
     isSmallCatalogue = Self.smallCatalogue.contains(popular.count)
     rows = [
-      topTen(shown(here?.top), admits),
-      Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", trending),
-      Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
-      Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
+      Self.topTen(featured),
+      Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", featured.trending.picks()),
+      Row(.newReleases, "New Releases", why: "It is among the newest titles.", picks(.newest)),
+      Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", picks(.leaving)),
       Row(.popular, "Popular on \(service)", why: "It is popular.", popular),
-      Row(.comingSoon, "Coming Soon", why: "It is coming soon.", rankings.upcoming.picks(where: admits)),
+      Row(.comingSoon, "Coming Soon", why: "It is coming soon.", picks(.upcoming)),
     ]
   }
 
+  var choice: EditorsChoice { featured.choice }
+
+  /// The largest first.
+  var genres: [String] { rankings().genres }
+
+  /// About, once it has the rows of all shortlisted genres.
+  var byteCount: Int { 16_384 + 2 * shortlist.byteCount + featured.byteCount }
+
   /// A country without plays gets the worldwide chart. Without any plays the row is empty.
-  private func topTen(_ here: [Int], _ admits: (Int) -> Bool) -> Row {
+  private static func topTen(_ featured: FeaturedTitles) -> Row {
     var row = Row(
       .top10, "Top 10 in Your Country", why: "It is among the most watched in your country.",
-      (here.isEmpty ? played : here).picks(10, where: admits))
-    if here.isEmpty, !played.isEmpty {
+      (featured.top.isEmpty ? featured.played : featured.top).picks(10))
+    if featured.top.isEmpty, !featured.played.isEmpty {
       row.title = "Top 10 Worldwide"
       row.reason = "Nothing was watched in your country lately, and it is among the most watched elsewhere."
     }
@@ -66,13 +57,14 @@ final class CommonRows {
     return row
   }
 
+  /// The row of a genre that is not shortlisted may have titles that these viewers are not shown.
   func row(of genre: String) -> Row {
     if let row = genreRows[genre] { return row }
-    let first = played.filter { shelf.slots[$0].card?.title.genres.contains(genre) == true }
-    let picks = [first, rankings.byGenre[genre] ?? []].joined().picks(where: shelf.filter(for: viewer))
+    let shortlisted = shortlist[.genre(genre)]
+    let picks = [featured.played(in: genre), shortlisted ?? rankings()[.genre(genre)]].joined().picks()
     let name = String(genre.lowercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
     let row = Row(.genre, of: name, genre, why: "It is popular in \(genre).", picks)
-    genreRows[genre] = row
+    if shortlisted != nil { genreRows[genre] = row }
     return row
   }
 }

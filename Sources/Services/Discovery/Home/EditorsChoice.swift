@@ -16,15 +16,19 @@ struct EditorsChoice {
   let rows: [Chosen]
   private let billboards: [Chosen]
 
-  init(_ collections: [TitleCollection], in country: String?, _ shelf: Shelf, admits: (Int) -> Bool) {
+  /// - Parameter playable: gives the numbers of those of the titles that the viewer can play.
+  init(_ collections: [TitleCollection], in region: String, playable: (_ videoIDs: [String]) -> [Int]) {
     var chosen: [Chosen] = []
-    for collection in collections where collection.countries.isEmpty || collection.countries.contains(country ?? "") {
-      let picks = collection.videoIDs.compactMap(shelf.number).picks { admits($0) && shelf.isAvailable($0) }
+    for collection in collections where collection.countries.isEmpty || collection.countries.contains(region) {
+      let picks = playable(collection.videoIDs).picks()
       if picks.count >= collection.minTitles { chosen.append(Chosen(collection: collection, picks: picks)) }
     }
     rows = chosen.filter { $0.collection.placement == .row }
     billboards = chosen.filter { $0.collection.placement == .billboard }
   }
+
+  /// About.
+  var byteCount: Int { (rows + billboards).reduce(0) { $0 + 192 + 8 * $1.picks.count } }
 
   /// - Parameter admits: is asked again, because a title may have been taken down meanwhile.
   func billboard(in language: String?, admits: (Int) -> Bool) -> Showcase.Billboard? {

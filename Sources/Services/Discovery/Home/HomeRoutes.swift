@@ -64,7 +64,8 @@ extension HomeService: Service {
         result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in
         try await self.awaitShelf()
-        let maker = self.rowMaker(for: Visitor(viewer: try self.shelf.viewer(of: request)))
+        let viewer = try self.shelf.viewer(of: request)
+        let maker = self.rowMaker(for: Visitor(viewer: viewer), try await self.classes.rows(for: [viewer]))
         return try self.videos(maker.picks(like: request.parameters["video_id"] ?? ""), request)
       },
     ] + experiments.routes + collections.routes
@@ -109,10 +110,11 @@ extension HomeService: Service {
   private func firstPicks(_ request: WebRequest) async throws -> WebResponse {
     try await awaitShelf()
     let viewer = try shelf.viewer(of: request)
+    let common = try await classes.rows(for: [viewer])
     let admits = shelf.filter(for: viewer)
     let telling = recommender()?.recommender.firstPicks(Self.firstPicks) { shelf.number(of: $0).map(admits) ?? false }
     // A viewer may know, and rate, a title that cannot be played here yet.
-    let rows = commonRows(viewer).rows.filter { $0.kind == .popular || $0.kind == .comingSoon }
+    let rows = common.rows.filter { $0.kind == .popular || $0.kind == .comingSoon }
     let popular = rows.flatMap(\.picks).map { Int($0.number) }
     let picks = ((telling ?? []).compactMap(shelf.number) + popular).picks(Self.firstPicks, where: admits)
     return try videos(picks, request)

@@ -19,9 +19,9 @@ struct Visitor {
   var known: (epoch: Int64, until: Instant)?
   var personal = PersonalRows()
   /// What those rows were made of besides the above, and when; nil where they are to be made.
-  var made: (recommender: Int64?, shelf: Int, at: Instant)?
-  /// The shelf's `termsEpoch` when Continue Watching was made. That row follows episodes at once.
-  var termsEpoch = 0
+  var made: (recommender: Int64?, rankings: Int, at: Instant)?
+  /// The shelf's `epoch` up to which Continue Watching is current. That row follows episodes at once.
+  var shelfEpoch = 0
   /// The seeds of the experiments that know of its visit.
   var experiments: [Int64] = []
 }
@@ -36,21 +36,18 @@ public final class HomeService: PlayCounter, ShowcaseSource {
   private static let maxRowsAge = Duration.seconds(60)
   /// A second with fewer pages than these is off-peak, and so many profiles are prepared in it.
   private static let quietPages = 50
+  /// After more changes of the shelf, a profile's titles are taken to be among them.
+  private static let maxFollowedChanges = 256
 
   let shelf: Shelf
   let experiments: Experiments
   let collections: Collections
+  let classes: ViewerClasses
   let recommender: () -> (version: Int64, recommender: Recommender)?
   private let session: AvailableSession
   private let world: World
-  private let brand: Brand
   private let maxCacheBytes: Int
   private var visitors = S3FIFO<UUID, Visitor>()
-  private var rankings = Rankings()
-  private var ranked: (shelf: Int, isWhole: Bool, at: Instant)?
-  private var common = BoundedCache<Viewer, CommonRows>(capacity: 512)
-  private var commonEpoch = (charts: 0, collections: 0, brand: Int64(0))
-  private var rankingsEpoch = 0
   /// Who is expected, and has no rows by the newest recommender yet.
   private var expected: [UUID] = []
   private var expectedFor: Int64?
@@ -64,7 +61,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     (self.session, self.shelf, self.world, self.recommender) = (session, shelf, world, recommender)
     experiments = Experiments(session: session, world: world)
     collections = Collections(session: session, shelf: shelf, clock: world.clock)
-    self.brand = brand
+    classes = ViewerClasses(shelf: shelf, collections: collections, brand: brand, world: world)
     maxCacheBytes = settings.cacheBytes
   }
 
@@ -72,7 +69,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
 
   public var jobs: [BackgroundJob] {
     [
-      BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.rank() },
+      BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.classes.update() },
       BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
       BackgroundJob("read_experiments", every: .seconds(3), acceptsOneReplica: true) { _ in
         try await self.experiments.read(maxAge: .seconds(1.5))
@@ -92,7 +89,13 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
       ServiceGauge("home_pages_total", "Home pages built, by cache outcome.", $1, label: ("made", $0))
     } + [
-      ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", Int(visitors.usedBytes))
+      ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", Int(visitors.usedBytes)),
+      ServiceGauge(
+        "home_common_rows_total", "Times that the rows shared by a country, plan and maturity level were built.",
+        classes.counts.rows),
+      ServiceGauge(
+        "home_ranked_titles_total", "Titles put into the home page's rankings, at the start or after a change.",
+        classes.counts.rankedTitles),
     ]
   }
 
@@ -103,6 +106,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
   func page(for request: WebRequest, isDegraded: Bool = false) async throws -> (page: Page, isPartial: Bool) {
     try await awaitShelf()
     let (profile, viewer) = (try request.profile, try shelf.viewer(of: request))
+    let common = try await classes.rows(for: [viewer])
     var visitor = visitors.get(profile.id) ?? Visitor(viewer: viewer)
     counts.lately += 1
     if (visitor.viewer, visitor.language) != (viewer, profile.language) {
@@ -115,23 +119,24 @@ public final class HomeService: PlayCounter, ShowcaseSource {
       await read(profile, into: &visitor)
     }
     let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
+    let hasChanged = followShelf(&visitor)
     if isKnown, hasRows(visitor), visitor.experiments == seeds {
-      if visitor.termsEpoch != shelf.termsEpoch { keep(&visitor, as: profile.id) }
+      if hasChanged { keep(&visitor, as: profile.id, common) }
       counts.warm += 1
     } else {
       if visitor.experiments != seeds { world.spawner.spawn { try? await self.experiments.noteShown(to: profile.id) } }
       visitor.experiments = seeds
-      keep(&visitor, as: profile.id)
+      await world.inShortTurn { self.keep(&visitor, as: profile.id, common) }
       if visitor.known == nil { counts.partial += 1 } else { counts.cold += 1 }
     }
-    let page = Page(for: visitor, commonRows(viewer), shelf, withheld: experiments.withheld(from: profile.id))
-    return (page, visitor.known == nil || ranked?.isWhole != true)
+    let page = Page(for: visitor, common, shelf, withheld: experiments.withheld(from: profile.id))
+    return (page, visitor.known == nil || !classes.isWhole)
   }
 
   /// A node that has just begun answers with the titles that it has read so far, once there are some.
   func awaitShelf() async throws {
     for _ in 0..<100 {
-      if ranked?.isWhole == true || !rankings.popular.isEmpty || !rankings.upcoming.isEmpty { return }
+      if classes.isWhole || !classes.rankings[.popular].isEmpty || !classes.rankings[.upcoming].isEmpty { return }
       if shelf.isWhole, shelf.slots.isEmpty { return }
       try await world.spawner.sleep(.milliseconds(50))
     }
@@ -152,73 +157,56 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     if visitor.taste != before { visitor.made = nil }
   }
 
+  /// - Returns: whether a title that the profile has watched, or listed last, has changed since its rows were kept.
+  private func followShelf(_ visitor: inout Visitor) -> Bool {
+    guard visitor.made != nil, visitor.shelfEpoch != shelf.epoch else { return false }
+    if let changed = shelf.changes(since: visitor.shelfEpoch, limit: Self.maxFollowedChanges) {
+      let ids = Set(changed.map { shelf.slots[$0].id })
+      let listed = visitor.taste.marks.list.first?.videoID
+      guard listed.map(ids.contains) == true || visitor.taste.watched.contains(where: { ids.contains($0.videoID) })
+      else { return false }
+    }
+    if visitor.personal.lacksTitles { visitor.made = nil }
+    return true
+  }
+
   private func hasRows(_ visitor: Visitor) -> Bool {
     guard let made = visitor.made, made.recommender == recommender()?.version else { return false }
-    return made.shelf == ranked?.shelf || world.clock.now - made.at < Self.maxRowsAge && !visitor.personal.lacksTitles
+    return made.rankings == classes.version || world.clock.now - made.at < Self.maxRowsAge
   }
 
   /// Makes its rows where they are due.
-  private func keep(_ visitor: inout Visitor, as profileID: UUID) {
+  private func keep(_ visitor: inout Visitor, as profileID: UUID, _ common: CommonRows) {
     if !hasRows(visitor) {
-      visitor.personal = rowMaker(for: visitor).make()
-      visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
+      visitor.personal = rowMaker(for: visitor, common).make()
+      visitor.made = classes.isWhole ? (recommender()?.version, classes.version, world.clock.now) : nil
     } else if let index = visitor.personal.rows.firstIndex(where: { $0.kind == .continueWatching }) {
-      visitor.personal.rows[index] = rowMaker(for: visitor).continueWatching()
+      visitor.personal.rows[index] = rowMaker(for: visitor, common).continueWatching()
     }
-    visitor.termsEpoch = shelf.termsEpoch
+    visitor.shelfEpoch = shelf.epoch
     visitors.set(profileID, visitor, bytes: Int64(512 + visitor.taste.byteCount + visitor.personal.byteCount))
     visitors.evict(downTo: Int64(maxCacheBytes))
   }
 
-  func rowMaker(for visitor: Visitor) -> RowMaker {
+  func rowMaker(for visitor: Visitor, _ common: CommonRows) -> RowMaker {
     RowMaker(
       taste: visitor.taste, viewer: visitor.viewer, language: visitor.language, shelf: shelf,
       admits: shelf.filter(for: visitor.viewer),
-      common: commonRows(visitor.viewer), recommender: recommender()?.recommender,
+      common: common, recommender: recommender()?.recommender,
       nowMilliseconds: world.clock.wallMilliseconds)
-  }
-
-  private var shelfEpoch: Int { shelf.titlesEpoch + shelf.termsEpoch }
-
-  func commonRows(_ viewer: Viewer) -> CommonRows {
-    let epoch = (shelf.chartsEpoch, collections.epoch, brand.version)
-    if commonEpoch != epoch {
-      commonEpoch = epoch
-      common.removeAll()
-    }
-    if let known = common.get(viewer) { return known }
-    let made = CommonRows(
-      for: viewer, rankings, collections.current, shelf, service: brand.identity.name, now: world.clock.wallMilliseconds
-    )
-    common.set(viewer, made)
-    return made
   }
 
   // MARK: The storefront
 
-  public var showcaseEpoch: Int { rankingsEpoch + collections.epoch }
-  public var playableTitles: [Int] { rankings.popular }
+  public var showcaseEpoch: Int { classes.version + collections.epoch }
+  public var playableTitles: [Int] { classes.rankings[.popular] }
 
-  public func showcase(in country: String?, language: String, admits: (Int) -> Bool) -> Showcase {
-    let choice = EditorsChoice(collections.current, in: country, shelf, admits: admits)
-    return Showcase(rankings, choice, language: language, admits: admits)
+  public func showcase(for viewers: [Viewer], language: String) async throws -> Showcase {
+    let common = try await classes.rows(for: viewers)
+    return Showcase(common, language: language, admits: shelf.filter(forAnyOf: viewers))
   }
 
   // MARK: Beside requests
-
-  /// Orders the titles anew where they have changed, the more seldom the more there are; and each hour, as time does.
-  private func rank() async throws {
-    if let ranked, ranked.isWhole == shelf.isWhole {
-      let pause: Duration = ranked.shelf == shelfEpoch ? .seconds(3600) : .microseconds(50 * shelf.slots.count)
-      guard world.clock.now - ranked.at >= pause else { return }
-    }
-    let (state, slots, now) = ((shelfEpoch, shelf.isWhole, world.clock.now), shelf.slots, world.clock.wallMilliseconds)
-    let available = slots.indices.map { shelf.isAvailable($0) }
-    if !slots.isEmpty { rankings = try await world.workers.run { Rankings(slots, available: available, now: now) } }
-    ranked = state
-    rankingsEpoch += 1
-    common.removeAll()
-  }
 
   /// A new recommender makes all rows old. Those of profiles that have come more than once are made off-peak.
   private func prepare(_ round: JobRound) async throws {
@@ -230,8 +218,10 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     counts.lately = 0
     for _ in 0..<min(max(0, spare), expected.count) {
       let id = expected.removeLast()
-      guard var visitor = visitors.peek(id), !hasRows(visitor) else { continue }
-      keep(&visitor, as: id)
+      guard let viewer = visitors.peek(id)?.viewer else { continue }
+      let common = try await classes.rows(for: [viewer])
+      guard var visitor = visitors.peek(id), visitor.viewer == viewer, !hasRows(visitor) else { continue }
+      keep(&visitor, as: id, common)
       counts.prepared += 1
       try await round.throttle(for: .milliseconds(10))
     }

@@ -1,62 +1,109 @@
-// Sorting a catalogue takes longer than a page may, so it is sorted when it changes, and rows take the beginnings.
+// All listed titles in the orders that rows need, by their numbers on the shelf. A worker thread moves the titles that
+// have changed; nothing is sorted twice.
 
+import Base
 import Titles
 
-/// All listed titles in the orders that rows need, by their numbers on the shelf. Made beside the loop.
+/// Cheap to copy and to free, so the loop may keep one.
 struct Rankings: Sendable {
-  /// A title whose rights end within so long is leaving soon.
-  static let soonMilliseconds: Int64 = 30 * 86_400_000
-  /// A date of publication may come from another node's clock.
-  private static let skewMilliseconds: Int64 = 10_000
+  /// So many of the largest genres are in each `Shortlist`.
+  private static let maxShortlistedGenres = 64
 
-  /// Playable titles: as editors rate them, then the newest.
-  private(set) var popular: [Int] = []
-  /// Titles that cannot be played yet, in the same order.
-  private(set) var upcoming: [Int] = []
-  /// Playable titles.
-  private(set) var newest: [Int] = []
-  /// In the order of `popular`.
-  private(set) var byGenre: [String: [Int]] = [:]
+  /// The shelf's `epoch` that they reflect.
+  fileprivate(set) var epoch = 0
+  /// When time alone next changes them; milliseconds since 1970.
+  fileprivate(set) var expiresAt = Int64.max
   /// The genre with the most playable titles first.
   private(set) var genres: [String] = []
-  /// Playable titles with a window that ends soon, the soonest first.
-  private(set) var ending: [Int] = []
+  fileprivate var orders: [Order: [Int]] = [:]
 
-  init() {}
+  subscript(order: Order) -> [Int] { orders[order] ?? [] }
 
-  /// - Parameters:
-  ///   - available: for each slot, whether it can be played.
-  ///   - now: milliseconds since 1970.
-  init(_ slots: [Shelf.Slot], available: [Bool], now: Int64) {
-    // Numbers differ from node to node, and pages must not.
-    let listed = slots.indices.filter { slots[$0].isListed }.sorted { slots[$0].id < slots[$1].id }
-    var since = slots.map { $0.card?.title.newSinceMilliseconds ?? .min }
-    // A series is as new as its latest episode.
-    for slot in slots where slot.isEncoded {
-      guard let series = slot.series, let release = slot.card?.title.releaseMilliseconds,
-        WatchDecision(slots[series].restrictions, .episode(slot.restrictions), for: nil, at: now).isPlayable
-      else { continue }
-      since[series] = max(since[series], release)
-    }
-    let years = slots.map { $0.card?.title.year ?? 0 }
-    let worth = slots.map { $0.card?.title.popularity ?? 0 }
-    let ranked = listed.sorted { (worth[$0], since[$0], years[$0]) > (worth[$1], since[$1], years[$1]) }
-    popular = ranked.filter { available[$0] }
-    upcoming = ranked.filter { !available[$0] }
-    newest = popular.filter { since[$0] > .min && since[$0] <= now + Self.skewMilliseconds }
-      .sorted { (since[$0], years[$0]) > (since[$1], years[$1]) }
-    for number in popular {
-      for genre in slots[number].card?.title.genres ?? [] { byGenre[genre, default: []].append(number) }
-    }
-    genres = byGenre.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }.map(\.key)
-    let ends = slots.map { $0.rights?.windows.compactMap(\.endsAt).filter { $0 > now }.min() ?? .max }
-    ending = popular.filter { ends[$0] <= now + Self.soonMilliseconds }.sorted { ends[$0] < ends[$1] }
+  var shortlistedOrders: [Order] {
+    [.popular, .upcoming, .newest, .leaving] + genres.prefix(Self.maxShortlistedGenres).map(Order.genre)
+  }
+
+  fileprivate mutating func sortGenres() {
+    var sizes: [(name: String, count: Int)] = []
+    for case (.genre(let name), let titles) in orders { sizes.append((name, titles.count)) }
+    genres = sizes.sorted { ($1.count, $0.name) < ($0.count, $1.name) }.map(\.name)
   }
 }
 
-extension Title {
-  /// When it went live, else about when its year began; since 1970.
-  var newSinceMilliseconds: Int64? {
-    releaseMilliseconds ?? year.map { (min(max($0, 0), 9999) - 1970) * 31_556_952_000 }
+/// Keeps the rankings current. For worker threads only: a copy would be as large as the catalogue.
+struct Ranker: Sendable {
+  /// What one update has done.
+  struct Moves {
+    /// By slot number.
+    fileprivate(set) var hasMoved: [Bool] = []
+    /// For each order that titles have left or entered, those that it has now, sorted.
+    fileprivate(set) var entered: [Order: [Int]] = [:]
+    fileprivate(set) var titleCount = 0
+  }
+
+  /// Expired standings are looked for at most this often.
+  private static let expiryStepMilliseconds: Int64 = 60_000
+
+  private(set) var rankings = Rankings()
+  /// By slot number.
+  private(set) var standings: [Standing?] = []
+
+  /// - Parameter changed: the slots that have changed since `rankings.epoch`; nil for all.
+  mutating func update(_ changed: [Int]?, in slots: Shelf.Snapshot) -> Moves {
+    standings += repeatElement(nil, count: slots.count - standings.count)
+    var moves = Moves(hasMoved: Array(repeating: false, count: slots.count))
+    for number in (changed ?? Array(slots.indices)) + takeExpired(at: slots.nowMilliseconds)
+    where !moves.hasMoved[number] {
+      moves.hasMoved[number] = true
+      for order in standings[number]?.orders ?? [] where moves.entered[order] == nil { moves.entered[order] = [] }
+      standings[number] = Standing(number, in: slots)
+      guard let standing = standings[number] else { continue }
+      moves.titleCount += 1
+      for order in standing.orders { moves.entered[order, default: []].append(number) }
+      noteExpiry(of: standing, now: slots.nowMilliseconds)
+    }
+    for (order, numbers) in moves.entered {
+      let entering = numbers.sorted { precedes($0, $1, in: order) }
+      moves.entered[order] = entering
+      let titles = merge(entering, into: rankings[order].filter { !moves.hasMoved[$0] }, in: order)
+      rankings.orders[order] = titles.isEmpty ? nil : titles
+    }
+    rankings.epoch = slots.epoch
+    rankings.sortGenres()
+    return moves
+  }
+
+  func precedes(_ first: Int, _ second: Int, in order: Order) -> Bool {
+    guard let first = standings[first], let second = standings[second] else { return false }
+    return first.precedes(second, in: order)
+  }
+
+  /// Both are sorted. Only the titles of `few` cost comparisons.
+  func merge(_ few: [Int], into many: [Int], in order: Order) -> [Int] {
+    var merged: [Int] = []
+    merged.reserveCapacity(few.count + many.count)
+    var rest = many[...]
+    for number in few {
+      let position = rest.partitionPoint { precedes($0, number, in: order) }
+      merged += rest[..<position]
+      merged.append(number)
+      rest = rest[position...]
+    }
+    merged += rest
+    return merged
+  }
+
+  private mutating func takeExpired(at now: Int64) -> [Int] {
+    guard rankings.expiresAt <= now else { return [] }
+    rankings.expiresAt = .max
+    var expired: [Int] = []
+    for case (let number, let standing?) in standings.enumerated() {
+      if standing.expiresAt <= now { expired.append(number) } else { noteExpiry(of: standing, now: now) }
+    }
+    return expired
+  }
+
+  private mutating func noteExpiry(of standing: Standing, now: Int64) {
+    rankings.expiresAt = min(rankings.expiresAt, max(standing.expiresAt, now + Self.expiryStepMilliseconds))
   }
 }

@@ -75,7 +75,7 @@ struct Row {
 
 extension Sequence<Int> {
   /// The first that are admitted, each once.
-  func picks(_ limit: Int = Row.maxTitles, where admits: (Int) -> Bool) -> [Row.Pick] {
+  func picks(_ limit: Int = Row.maxTitles, where admits: (Int) -> Bool = { _ in true }) -> [Row.Pick] {
     var (picks, taken): ([Row.Pick], Set<Int>) = ([], [])
     for number in self where admits(number) && taken.insert(number).inserted {
       picks.append(Row.Pick(number))

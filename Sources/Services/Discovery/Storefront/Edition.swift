@@ -13,8 +13,20 @@ final class Edition {
     var language: String
   }
 
+  /// The titles that it shows. An edit of any other leaves it as it is.
+  struct Content: Equatable {
+    let showcase: Showcase
+    private let digests: [Int?]
+
+    init(_ showcase: Showcase, _ shelf: Shelf) {
+      self.showcase = showcase
+      digests = showcase.rows.flatMap(\.titles).map { shelf.slots[$0].card?.digest }
+    }
+  }
+
   struct Sources: Equatable {
-    /// The versions of the titles, their rights, the rows, the brand and the settings.
+    var content: Content
+    /// The versions of the brand and the settings.
     var versions: [Int64]
     var priceCountry: String?
     var offers: PlanOffers?
@@ -46,8 +58,17 @@ final class Edition {
   let billboard: Showcase.Billboard?
   /// Each title of the rows once.
   let cards: [Card]
+  /// The epochs of the shelf and of the showcase at which its content was last found current.
+  var epochs: [Int] = []
 
-  init(_ sources: Sources, _ showcase: Showcase, _ shelf: Shelf, for visitor: Visitor, _ t: Translator) {
+  /// The billboard's title, or else the first of the rows.
+  var featuredTitle: Int? { billboard?.title ?? sources.content.showcase.rows.lazy.flatMap(\.titles).first }
+
+  /// About.
+  var byteCount: Int { rows.flatMap(\.cards).reduce(4096) { $0 + 1536 + $1.markup.text.utf8.count } }
+
+  init(_ sources: Sources, _ shelf: Shelf, for visitor: Visitor, _ t: Translator) {
+    let showcase = sources.content.showcase
     self.sources = sources
     self.visitor = visitor
     self.t = t

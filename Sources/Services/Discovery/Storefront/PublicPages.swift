@@ -43,13 +43,20 @@ final class PublicPages {
   private struct Entry {
     var page: PublicPage
     var sources: Edition.Sources
+    /// The title that the page describes, and its trailer.
+    var subjectIDs: [String]
+    /// The shelf's `epoch` before the page was made.
+    var epoch: Int
   }
 
+  /// For the pages, and as much for the editions.
   private static let maxCacheBytes: Int64 = 32 << 20
+  /// After more changes of the shelf, a page's title is taken to be among them.
+  private static let maxFollowedChanges = 4096
 
   private(set) var hits = 0
   private(set) var misses = 0
-  private var editions = BoundedCache<Edition.Key, Edition>(capacity: 256)
+  private var editions = S3FIFO<Edition.Key, Edition>()
   private var pages = S3FIFO<Key, Entry>()
   /// Kept for a second, because finding it walks the whole price book.
   private var firstOnSale: (country: String?, second: Int64)?
@@ -71,54 +78,74 @@ final class PublicPages {
   }
 
   /// - Parameter titleID: nil for the landing page.
-  func page(of titleID: String?, for visitor: Visitor, _ t: Translator, on site: PublicSite) async -> PublicPage {
+  func page(of titleID: String?, for visitor: Visitor, _ t: Translator, on site: PublicSite) async throws -> PublicPage
+  {
     let key = Key(
       edition: Edition.Key(country: visitor.country, language: t.language), origin: site.origin, titleID: titleID)
-    let edition = await edition(key.edition, t)
+    let edition = try await edition(key.edition, t)
     // Before the cache, so that unknown IDs take no room in it.
     let number = titleID.flatMap(shelf.number)
-    if let titleID, number.map(visitor.filter(shelf)) != true { return TitlePage.hidden(titleID, t) }
-    if let entry = pages.get(key), entry.sources == edition.sources {
+    if let titleID, number.map(shelf.filter(forAnyOf: visitor.viewers)) != true { return TitlePage.hidden(titleID, t) }
+    if let entry = pages.get(key), entry.sources == edition.sources, !hasChanged(entry) {
       hits += 1
       return entry.page
     }
     misses += 1
-    let page = if let number { await titlePage(number, edition, site) } else { await landingPage(edition, site) }
+    let epoch = shelf.epoch
+    let subject = (number ?? edition.featuredTitle).flatMap { shelf.slots[$0].card?.title }
+    let page =
+      if let number { await titlePage(number, edition, site) } else { await landingPage(subject, edition, site) }
+    let subjectIDs = [subject?.id, subject?.trailerID].compactMap(\.self)
     let bytes = 1024 + page.head.utf8.count + page.body.utf8.count
-    pages.set(key, Entry(page: page, sources: edition.sources), bytes: Int64(bytes))
+    pages.set(
+      key, Entry(page: page, sources: edition.sources, subjectIDs: subjectIDs, epoch: epoch), bytes: Int64(bytes))
     pages.evict(downTo: Self.maxCacheBytes)
     return page
   }
 
-  private func edition(_ key: Edition.Key, _ t: Translator) async -> Edition {
-    var current = Edition.Sources(versions: [], minute: clock.wallSeconds / 60)
+  private func hasChanged(_ entry: Entry) -> Bool {
+    guard let changed = shelf.changes(since: entry.epoch, limit: Self.maxFollowedChanges) else { return true }
+    return entry.subjectIDs.compactMap(shelf.number).contains(where: changed.contains)
+  }
+
+  private func edition(_ key: Edition.Key, _ t: Translator) async throws -> Edition {
     // Without prices, the titles are still worth showing.
-    try? await addPrices(in: key.country, to: &current)
-    let epochs = [shelf.titlesEpoch, shelf.termsEpoch, sources.showcase.showcaseEpoch]
-    current.versions = epochs.map { Int64($0) } + [brand.version, settings.version]
-    if let known = editions.get(key), known.sources == current { return known }
+    let prices = try? await prices(in: key.country)
     let visitor = Visitor(country: key.country)
-    let showcase = sources.showcase.showcase(in: key.country, language: key.language, admits: visitor.filter(shelf))
-    let made = Edition(current, showcase, shelf, for: visitor, t)
-    editions.set(key, made)
+    let epochs = [shelf.epoch, sources.showcase.showcaseEpoch]
+    let content =
+      if let known = editions.peek(key), known.epochs == epochs {
+        known.sources.content
+      } else {
+        Edition.Content(try await sources.showcase.showcase(for: visitor.viewers, language: key.language), shelf)
+      }
+    let current = Edition.Sources(
+      content: content, versions: [brand.version, settings.version], priceCountry: prices?.country,
+      offers: prices?.offers, minute: clock.wallSeconds / 60)
+    if let known = editions.get(key), known.sources == current {
+      known.epochs = epochs
+      return known
+    }
+    let made = Edition(current, shelf, for: visitor, t)
+    made.epochs = epochs
+    editions.set(key, made, bytes: Int64(made.byteCount))
+    editions.evict(downTo: Self.maxCacheBytes)
     return made
   }
 
-  private func addPrices(in country: String?, to edition: inout Edition.Sources) async throws {
-    guard let seller = sources.seller else { return }
+  private func prices(in country: String?) async throws -> (country: String, offers: PlanOffers?)? {
+    guard let seller = sources.seller else { return nil }
     if firstOnSale?.second != clock.wallSeconds {
       firstOnSale = (try await seller.countriesOnSale().first, clock.wallSeconds)
     }
-    guard let first = firstOnSale?.country else { return }
+    guard let first = firstOnSale?.country else { return nil }
     let country = country ?? settings.value.defaultCountry ?? first
-    edition.offers = try await seller.offers(in: country)
-    edition.priceCountry = country
+    return (country, try await seller.offers(in: country))
   }
 
-  private func landingPage(_ edition: Edition, _ site: PublicSite) async -> PublicPage {
-    let chosen = edition.billboard.flatMap { shelf.slots[$0.title].card?.title }
+  private func landingPage(_ title: Title?, _ edition: Edition, _ site: PublicSite) async -> PublicPage {
     var featured: TitleView?
-    if let title = chosen ?? edition.cards.first?.view.title { featured = await view(of: title, edition) }
+    if let title { featured = await view(of: title, edition) }
     return LandingPage(site: site, edition: edition, featured: featured).page
   }
 

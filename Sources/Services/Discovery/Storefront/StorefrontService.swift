@@ -57,10 +57,10 @@ public final class StorefrontService: Service {
 
   public var routes: [Route] { settingsRoutes + crawlerRoutes + trailerRoutes + [variantRoute] }
 
-  /// For / and /title/{video_id}. Nil while the storefront is closed.
+  /// For / and /title/{video_id}. Nil while the storefront is closed, or if its rows cannot be made.
   public func page(for request: WebRequest) async -> PublicPage? {
     guard isOpen else { return nil }
-    return await pages.page(
+    return try? await pages.page(
       of: request.parameters["video_id"], for: visitor(request), brand.translator(for: request.head), on: site(request))
   }
 
@@ -123,7 +123,7 @@ public final class StorefrontService: Service {
     let sitemap = Sitemap(origin: request.arrival.origin, titles: sources.showcase.playableTitles)
     let page = try request.query.optional("page")?.int(in: 1...sitemap.fileCount)
     if page == nil, sitemap.fileCount > 1 { return sitemap.index }
-    return sitemap.file(page ?? 1, shelf, admits: visitor(request).filter(shelf))
+    return sitemap.file(page ?? 1, shelf, admits: shelf.filter(forAnyOf: visitor(request).viewers))
   }
 
   private static func response(_ text: String, type: String) -> WebResponse {

@@ -12,10 +12,4 @@ struct Visitor {
 
   /// A visitor from an unknown country may be in any.
   func viewer(on tier: Plan) -> Viewer { Viewer(plan: tier, countries: [country ?? Viewer.anywhere], maturity: .teen) }
-
-  /// As `Shelf.filter`.
-  func filter(_ shelf: Shelf) -> (Int) -> Bool {
-    let filters = viewers.map(shelf.filter)
-    return { number in filters.contains { $0(number) } }
-  }
 }

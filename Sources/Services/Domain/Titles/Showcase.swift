@@ -1,6 +1,6 @@
 // What the home page's service offers to visitors who have no profile. Titles are named by their numbers on the shelf.
 
-public struct Showcase {
+public struct Showcase: Equatable {
   public enum Heading: Equatable {
     case popular, newReleases
     case genre(String)
@@ -8,7 +8,7 @@ public struct Showcase {
     case collection(String)
   }
 
-  public struct Row {
+  public struct Row: Equatable {
     public var heading: Heading
     public var titles: [Int]
 
@@ -18,7 +18,7 @@ public struct Showcase {
     }
   }
 
-  public struct Billboard {
+  public struct Billboard: Equatable {
     public var title: Int
     public var label: String
 
@@ -43,6 +43,15 @@ public protocol ShowcaseSource: AnyObject {
   var showcaseEpoch: Int { get }
   /// The most popular first. It may be seconds behind the shelf.
   var playableTitles: [Int] { get }
-  /// Has only playable titles that `admits` accepts.
-  func showcase(in country: String?, language: String, admits: (Int) -> Bool) -> Showcase
+  /// Has only playable titles that one of the viewers is shown now.
+  /// - Parameter viewers: of one country.
+  func showcase(for viewers: [Viewer], language: String) async throws -> Showcase
+}
+
+extension Shelf {
+  /// As `filter(for:)`.
+  public func filter(forAnyOf viewers: [Viewer]) -> (Int) -> Bool {
+    let filters = viewers.map(filter)
+    return { number in filters.contains { $0(number) } }
+  }
 }

@@ -134,6 +134,43 @@ private final class Location {
     #expect(service.gauges.map(\.value) == [14, 6] && variants.count == 2)
   }
 
+  @Test func anEditReplacesOnlyThePagesThatShowItsTitle() throws {
+    for number in 10..<30 { try publish("film\(number)") }
+    company.pass(seconds: 1)
+    func misses(after edit: () throws -> Void) throws -> Int {
+      let before = service.gauges[1].value
+      try edit()
+      company.pass(seconds: 1)
+      for path in ["/", "/title/birch", "/title/film29"] { _ = try site.get(path) }
+      return service.gauges[1].value - before
+    }
+    #expect(try misses {} == 3 && misses { try publish("film28") { $0.title = "Other" } } == 0)
+    #expect(try misses { try company.license("cedar", "territories = {'GB'}") } == 0)
+    #expect(try misses { try publish("film29") { $0.title = "Renamed" } } == 1)
+    #expect(try site.get("/title/film29").text.contains("Renamed"))
+    #expect(try misses { try publish("cedar") { $0.title = "Larch" } } == 3 && site.get("/").text.contains("Larch"))
+    try company.license("clip", "taken_down_at = 1")
+    #expect(try !site.get("/title/birch").text.contains("data-trailer"))
+  }
+
+  @Test func aLandingPageCostsTheLoopTheSameInALargerCatalogue() throws {
+    var films = 0
+    let visits = try [(400, "MT"), (1600, "CY")].map { size, country in
+      try company.license("alder", "territories = {'US'}")
+      for number in films..<size {
+        company.add(title: "a\(number)") { $0.rating = "PG" }
+        company.shelf.set(rights: company.shelf["alder"]?.rights, isEncoded: true, of: "a\(number)")
+      }
+      films = size
+      company.pass(seconds: 1)
+      location.country = country
+      let before = company.shelf.slotVisits
+      #expect(try site.get("/").text.contains("/title/cedar"))
+      return company.shelf.slotVisits - before
+    }
+    #expect(visits[0] == visits[1] && visits[0] < 100)
+  }
+
   @Test func aTrailersURLOpensOnlyItsOwnFile() throws {
     let url = try #require(try trailer(of: "alder").json?["manifests"]?["hls"]?.string)
     let path = String(url.dropFirst("http://a:1/media/".count))
