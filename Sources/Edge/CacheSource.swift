@@ -66,6 +66,15 @@ final class CacheSource: MediaSource {
     return String(decoding: bytes, as: UTF8.self)
   }
 
+  /// Only while the file is cached, so that a purge reaches the copy. It counts as a use of the file.
+  func reuseText(of published: PublishedFile) -> Bool {
+    guard let file = cache.fileInUse(published.cacheKey), file.published == published,
+      cache.readyPiece(0..<file.sizeBytes, of: file) != nil
+    else { return false }
+    counter.counts.playerBytes += file.sizeBytes
+    return true
+  }
+
   /// Waits for the first bytes, so that a failure gets a status and not a broken body.
   func content(of published: PublishedFile, for ranges: (Int64) -> [Range<Int64>]) async throws -> MediaContent {
     let file = try await cache.file(published, mayFetch: isForPlayers)

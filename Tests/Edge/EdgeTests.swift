@@ -144,6 +144,18 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(try bed.get(path).body == bed.upstream.files[file])
   }
 
+  @Test func aPlaylistIsKeptInMemoryOnlyWhileItIsCached() throws {
+    let bed = try EdgeBed()
+    let file = bed.publish(bytes: 100, type: "m3u8")
+    let first = try bed.get(bed.path(file)).body
+    #expect(try bed.get(bed.path(file)).body == first)
+    bed.plan([])
+    bed.upstream.lists[.allowed] = KeySet([]).encoded
+    bed.upstream.files[file] = nil
+    bed.pass(seconds: 10)
+    #expect(try bed.get(bed.path(file)).status == 404)
+  }
+
   @Test func itRestartsWarmWithoutANode() throws {
     let bed = try EdgeBed()
     let file = bed.publish(bytes: 3 * mebibyte)

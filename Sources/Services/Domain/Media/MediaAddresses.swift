@@ -119,27 +119,7 @@ public struct MediaAddresses: Sendable {
     return path(Grant(file: file.name, playback: Self.fillPlayback), pass: pass)
   }
 
-  /// A manifest's text with the addresses of the files that it names, as seen from its own.
-  public func addressed(_ manifest: String, for playback: UUID) -> String {
-    var text = ""
-    text.reserveCapacity(manifest.utf8.count * 3 / 2)
-    // A playlist names one file again and again.
-    var last = (name: Substring(), permit: "")
-    for line in manifest.split(separator: "\n", omittingEmptySubsequences: false) {
-      if line.startIndex != manifest.startIndex { text += "\n" }
-      guard let name = PublishedFile.range(in: line) else {
-        text += line
-        continue
-      }
-      if line[name] != last.name {
-        last = (line[name], permit(Grant(file: String(line[name]), playback: playback)))
-      }
-      text += "\(line[..<name.lowerBound])../\(last.permit)/\(line[name.lowerBound...])"
-    }
-    return text
-  }
-
-  private func permit(_ grant: Grant) -> String {
+  public func permit(_ grant: Grant) -> String {
     sealed(UInt32(clamping: grant.maxLines ?? 0), for: grant.playback.encoded + grant.file.utf8)
   }
 

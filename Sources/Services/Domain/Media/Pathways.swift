@@ -80,7 +80,7 @@ public struct SteeredManifest: Equatable {
     self.pass = pass
   }
 
-  /// - Parameter manifest: as `MediaAddresses.addressed` leaves it. Other texts are returned unchanged.
+  /// - Parameter manifest: as `ManifestTemplate.Draft.addressed` leaves it. Other texts are returned unchanged.
   public func applied(to manifest: String) -> String {
     let lines = manifest.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     if lines.contains(where: { $0.hasPrefix("#EXT-X-STREAM-INF:") }) { return playlist(lines) }

@@ -1,5 +1,5 @@
 // Rewrites an MPD or a media playlist so that it names each segment by its own URL at a CDN, instead of by a byte
-// range. The input is as `MediaAddresses.addressed` leaves it.
+// range. The input is as `ManifestTemplate.Draft.addressed` leaves it.
 
 import Base
 

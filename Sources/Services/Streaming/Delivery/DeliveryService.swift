@@ -150,18 +150,15 @@ public final class DeliveryService: Service {
   }
 
   /// Nil unless the URL names an edge that serves, or asks for a CDN that works.
-  private func rewrite(_ request: WebRequest, _ grant: MediaAddresses.Grant) -> MediaFiles.Rewrite? {
+  private func rewrite(_ request: WebRequest, _ grant: MediaAddresses.Grant) -> ManifestRewrite? {
     let target = request.head.target
     let isMetered = grant.meteredUserID != nil
     if let list = target.parameter(Pathway.parameter), let serving = edges?.edges(listedIn: list), !serving.isEmpty {
       let arrival = request.arrival
-      return SteeredManifest(
-        edges: serving, origin: arrival.origin, mediaOrigin: isMetered ? nil : arrival.mediaOrigin,
-        pass: target.segments[1]
-      ).applied
+      return .edges(serving, origin: arrival.origin, mediaOrigin: isMetered ? nil : arrival.mediaOrigin)
     }
     guard target.parameter(Pathway.cdnID) != nil, !isMetered, let cdn = cdnManifests() else { return nil }
-    return { try await cdn.rewritten($0, origin: request.arrival.origin, pass: target.segments[1]) }
+    return .cdn(cdn, origin: request.arrival.origin)
   }
 
   /// A cache that was purged must not get the title again.

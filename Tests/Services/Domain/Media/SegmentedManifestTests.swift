@@ -21,8 +21,8 @@ import Testing
   }
 
   private func rewritten(_ stored: String) throws -> String {
-    let addresses = MediaAddresses(keys: [[1]])
-    let manifest = SegmentedManifest(addresses.addressed(stored, for: UUID(high: 1, low: 2)))
+    let draft = ManifestTemplate.Draft(of: PublishedFile(sha256: String(repeating: "b", count: 64), type: "m3u8"))
+    let manifest = SegmentedManifest(draft.addressed(stored))
     let index = try SegmentIndex(head: head, fileBytes: track.sizeBytes)
     let located = SegmentedManifest.Track(folderURL: "https://cdn/a/", query: "t=1&u=2", index: index)
     return manifest.text(tracks: [try #require(manifest.files.first): located], nodeBase: "https://tv/media/PASS/")

@@ -32,27 +32,29 @@ final class CDNManifests {
     self.world = world
   }
 
-  /// - Parameters:
-  ///   - origin: the nodes' public one.
-  ///   - pass: the one in the manifest's own URL.
-  func rewritten(_ text: String, origin: String, pass: String) async throws -> String {
+  /// Leaves blanks for the pass and the signatures.
+  /// - Parameter origin: the nodes' public one.
+  /// - Throws: if a track's index cannot be read.
+  func rewritten(_ text: String, origin: String, in draft: ManifestTemplate.Draft) async throws -> String {
+    let pass = draft.placeholder(for: .pass)
     if text.isMultivariantPlaylist { return SteeredManifest(cdnBefore: origin, pass: pass).applied(to: text) }
     let manifest = SegmentedManifest(text)
     let files = manifest.files
-    // Byte ranges at the nodes still play what is left of a title that has a damaged track.
-    guard !files.isEmpty, let tracks = try? await world.spawner.map(files, atOnce: Self.maxTracksAtOnce, track) else {
-      return text
+    guard !files.isEmpty else { return text }
+    let indexes = try await world.spawner.map(files, atOnce: Self.maxTracksAtOnce, parts.index)
+    var tracks: [PublishedFile: SegmentedManifest.Track] = [:]
+    for (file, index) in zip(files, indexes) {
+      tracks[file] = SegmentedManifest.Track(
+        folderURL: signer.url(of: .cdn(file.name)), query: draft.placeholder(for: .cdnQuery(file)), index: index)
     }
-    return manifest.text(
-      tracks: Dictionary(zip(files, tracks)) { first, _ in first },
-      nodeBase: origin + MediaPath.published("\(pass)/").text)
+    return manifest.text(tracks: tracks, nodeBase: origin + MediaPath.published("\(pass)/").text)
   }
 
-  private func track(_ file: PublishedFile) async throws -> SegmentedManifest.Track {
-    let index = try await parts.index(of: file)
-    let end = (world.clock.wallSeconds + index.seconds + extraSeconds) / Self.stepSeconds + 1
-    let query = await query(Signature(file: file, end: end * Self.stepSeconds))
-    return SegmentedManifest.Track(folderURL: signer.url(of: .cdn(file.name)), query: query, index: index)
+  /// Admits a playback that starts now to one track.
+  func query(for file: PublishedFile) async throws -> String {
+    let seconds = try await parts.index(of: file).seconds
+    let end = (world.clock.wallSeconds + seconds + extraSeconds) / Self.stepSeconds + 1
+    return await query(Signature(file: file, end: end * Self.stepSeconds))
   }
 
   private func query(_ signature: Signature) async -> String {
