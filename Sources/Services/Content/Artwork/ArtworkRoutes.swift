@@ -6,10 +6,20 @@ import Sessions
 import Titles
 import Web
 
+/// Values of `Cache-Control`. Shared caches must drop a withdrawn title's images within five minutes, of which a node
+/// may need a few seconds.
+private enum ImageCaching: String {
+  /// The URL stays while its image changes.
+  case brief = "public, max-age=295"
+  /// A browser may keep it longer than a shared cache, since it has shown it, and no page names it after a take-down.
+  case immutable = "public, max-age=31536000, s-maxage=295, immutable"
+  /// The URL's version is not that of the image.
+  case revalidated = "public, no-cache"
+  case preview = "private, no-cache"
+}
+
 extension ArtworkService: Service {
   private static let editorsPath = "/api/v1/catalog/{video_id}/artwork/{kind}"
-  /// An address stays while its picture changes, so caches ask again soon.
-  private static let publicCaching = "public, max-age=300"
   private static let query = [
     RouteField(
       "width", .integer, isRequired: false,
@@ -46,6 +56,13 @@ extension ArtworkService: Service {
         summary: "Returns a live title's artwork of one kind: \(ArtworkKind.names).", query: Self.query,
         answers: Self.answers, result: Self.image
       ) { request in try await self.show(request.kind, request) }.forViewers(),
+      Route(
+        .get, "/api/v1/titles/{video_id}/artwork/{kind}/{version}", access: .open, priority: .browsing,
+        operation: "versionedArtwork",
+        summary: "Returns a live title's current artwork. Browsers may keep it for good if version is the current one,"
+          + " which is the last part of the poster's URL in lists and on the title's page.", query: Self.query,
+        answers: Self.answers, result: Self.image
+      ) { request in try await self.show(request.kind, request) }.forViewers(),
     ]
   }
 
@@ -56,12 +73,7 @@ extension ArtworkService: Service {
         summary: "Returns a title's uploaded image or video frame, even if the title is not live.", query: Self.query,
         answers: Self.answers,
         result: Self.image
-      ) { request in
-        guard let response = try await self.stored(request.kind, request, caching: "private, no-cache") else {
-          throw ArtworkFailure.noArtwork
-        }
-        return response
-      },
+      ) { request in try await self.preview(request) },
       Self.putArtwork.perform { request, _ in try await self.upload(request) },
       Route(
         .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
@@ -84,7 +96,7 @@ extension ArtworkService: Service {
       try await checkPrecondition(of: request, in: store)
       let edit = ArtworkEdit(videoID: id, kind: kind, images: try await resized(image, kind, from: .editor))
       try await journal.perform {
-        try await checkPrecondition(of: request, in: ArtworkStore(session: store.session.atQuorum))
+        try await checkPrecondition(of: request, in: store.atQuorum)
         return edit
       }
     }
@@ -97,19 +109,38 @@ extension ArtworkService: Service {
   }
 
   private func show(_ kind: ArtworkKind, _ request: WebRequest) async throws -> WebResponse {
-    // First, since it refuses a title that is not live.
-    let drawn = try await drawnPoster(request.videoID)
-    if let response = try await stored(kind, request, caching: Self.publicCaching) { return response }
-    guard kind == .poster, case .bytes(let svg)? = drawn.parts.first else { throw ArtworkFailure.noArtwork }
-    let image = StoredImage(tag: StoredImage.tag(of: svg), bytes: svg)
-    return try request.answer(image, contentType: "image/svg+xml", caching: Self.publicCaching)
+    let id = request.videoID
+    let title = try await shownTitle(holding: id)
+    let variant = try request.variant(of: kind)
+    let version = request.parameters["version"]
+    // Another node may have named an image that this one has not heard of yet.
+    let mustRead = version != nil && version != shelf.images(of: id).version
+    var found: ImageBytes?
+    for id in shelf.picturedIDs(of: id) where found == nil {
+      found = try await cache.stored(variant, of: id, mustRead: mustRead)
+    }
+    if found == nil, kind == .poster { found = cache.generatedPoster(of: id, showing: title) }
+
+    var caching = ImageCaching.brief
+    if let version {
+      let current = shelf.images(of: id)
+      let isNamed = version == current.version && (found?.source ?? 0) == current.source(of: kind)
+      caching = isNamed ? .immutable : .revalidated
+    }
+    if let found { return try request.answer(found, caching: caching) }
+    // Apps try several kinds in turn, and need not ask for a missing one again either.
+    var response = ArtworkFailure.noArtwork.problem.response
+    if caching == .immutable { response.head.set("Cache-Control", caching.rawValue) }
+    return response
   }
 
-  private func stored(_ kind: ArtworkKind, _ request: WebRequest, caching: String) async throws -> WebResponse? {
-    let width = try request.query.optional("width")?.integer(in: 1...16_384) ?? Int64(Variant.defaultWidth)
-    let variant = Variant(kind, atLeast: Int(width), format: ImageFormat(acceptedBy: request.head))
-    guard let image = try await store.best(variant, among: shelf.picturedIDs(of: request.videoID)) else { return nil }
-    return try request.answer(image, contentType: variant.format.contentType, caching: caching)
+  /// Always from the store, and never into the cache.
+  private func preview(_ request: WebRequest) async throws -> WebResponse {
+    let variant = try request.variant(of: request.kind)
+    for id in shelf.picturedIDs(of: request.videoID) {
+      if let found = try await store.own(variant, of: id) { return try request.answer(found.image, caching: .preview) }
+    }
+    throw ArtworkFailure.noArtwork
   }
 }
 
@@ -123,16 +154,21 @@ extension WebRequest {
     }
   }
 
-  fileprivate func answer(_ image: StoredImage, contentType: String, caching: String) throws -> WebResponse {
+  fileprivate func variant(of kind: ArtworkKind) throws -> Variant {
+    let width = try query.optional("width")?.integer(in: 1...16_384) ?? Int64(Variant.defaultWidth)
+    return Variant(kind, atLeast: Int(width), format: ImageFormat(acceptedBy: head))
+  }
+
+  fileprivate func answer(_ image: ImageBytes, caching: ImageCaching) throws -> WebResponse {
     var response: WebResponse
     switch Precondition(head, tag: image.tag) {
-    case .holds: response = WebResponse(200, contentType: contentType, bytes: image.bytes)
+    case .holds: response = WebResponse(200, contentType: image.contentType, bytes: image.bytes)
     case .notModified: response = WebResponse(304)
     case .failed: throw Problem.preconditionFailed
     }
     response.head.add("ETag", image.tag)
     response.head.add("Vary", "Accept")
-    response.head.add("Cache-Control", caching)
+    response.head.add("Cache-Control", caching.rawValue)
     // Whoever opens an SVG by itself has no more than a picture.
     response.head.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
     return response

@@ -33,38 +33,65 @@ extension ArtworkKind {
 
 /// Loop-bound.
 public final class ArtworkService {
-  /// A title's poster as an SVG answer. It throws for a title that is not live, and so says whose pictures are shown.
-  public typealias DrawnPoster = (_ videoID: String) async throws -> WebResponse
-
   let store: ArtworkStore
+  let cache: ImageCache
   let journal: EditJournal<ArtworkEdit>
   let shelf: Shelf
   let converter: Converter
-  let drawnPoster: DrawnPoster
+  private let releasedTitle: (_ videoID: String) async throws -> Title
+  private let checkTakeDown: (_ videoID: String) async throws -> Void
 
+  /// - Parameters:
+  ///   - releasedTitle: asks the store for a title or an episode's series, and throws if nobody may watch that ID.
+  ///   - checkTakeDown: as `TakeDowns.check`.
   public init(
     session: AvailableSession, shelf: Shelf, converter: Converter, world: World,
-    drawnPoster: @escaping DrawnPoster
+    releasedTitle: @escaping (_ videoID: String) async throws -> Title,
+    checkTakeDown: @escaping (_ videoID: String) async throws -> Void
   ) {
-    store = ArtworkStore(session: session)
-    journal = EditJournal(
-      "artwork", session: session, world: world, apply: ArtworkStore(session: session.atQuorum).apply)
+    store = ArtworkStore(session: session, stamps: shelf.imageStamps)
+    cache = ImageCache(store: store, shelf: shelf, world: world)
+    journal = EditJournal("artwork", session: session, world: world) { [store, cache] edit, timestamp in
+      defer { cache.forget(edit.kind, of: edit.videoID) }
+      try await store.atQuorum.apply(edit, at: timestamp)
+    }
     self.shelf = shelf
     self.converter = converter
-    self.drawnPoster = drawnPoster
+    self.releasedTitle = releasedTitle
+    self.checkTakeDown = checkTakeDown
   }
 
   public static var tables: [ServiceTable] { ArtworkStore.tables }
 
   public var jobs: [BackgroundJob] { [journal.job(named: "finish_artwork_edits")] }
 
+  public var gauges: [ServiceGauge] {
+    [ServiceGauge("image_cache_bytes", "Size of the cache of titles' images, in bytes.", Int(cache.usedBytes))]
+  }
+
+  /// The shelf decides, unless it refuses: then the store does, so that a new title has its images at once.
+  /// - Returns: the title, or an episode's series.
+  /// - Throws: 404 if nobody may watch it.
+  func shownTitle(holding id: String) async throws -> Title {
+    guard let title = shelf.releasedTitle(holding: id) else { return try await releasedTitle(id) }
+    do {
+      try await checkTakeDown(id)
+    } catch is LicenceRefusal {
+      throw Shelf.noTitle
+    } catch is QueryFailure {
+      // Without a quorum, the shelf knows the take-downs that a replica has.
+    }
+    return title
+  }
+
   /// Makes the pictures that are shown while editors have uploaded none.
   /// - Parameter still: a frame of the film, as JPEG.
   /// - Throws: where ffmpeg, the disk or the store fails; it may be tried again.
   public func take(still: [UInt8], of videoID: String) async throws {
-    let store = ArtworkStore(session: store.session.acceptingOneReplica)
+    let store = ArtworkStore(session: store.session.acceptingOneReplica, stamps: store.stamps)
     for kind in [ArtworkKind.poster, .backdrop, .thumbnail] {
       try await store.put(resized(still, kind, from: .frame), kind, of: videoID, from: .frame)
+      cache.forget(kind, of: videoID)
     }
   }
 

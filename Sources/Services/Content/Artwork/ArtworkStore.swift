@@ -7,12 +7,20 @@ import Sessions
 import Titles
 import Web
 
-struct StoredImage {
+struct ImageBytes {
+  let bytes: [UInt8]
+  let contentType: String
   /// A strong entity tag, with its quotes.
-  var tag: String
-  var bytes: [UInt8]
+  let tag: String
+  /// As `TitleImages.source` has it: when it was written, or a generated poster's digest.
+  let source: Int64
 
   static func tag(of bytes: [UInt8]) -> String { "\"\(Hex.encode(SHA256.digest(bytes).prefix(12)))\"" }
+}
+
+struct StoredImage {
+  let image: ImageBytes
+  let origin: ArtworkOrigin
 }
 
 /// Loop-bound.
@@ -20,20 +28,37 @@ struct ArtworkStore {
   private static let editorsRow = "marquee.artwork WHERE video_id = ? AND variant = ? AND origin = 'editor'"
 
   let session: AvailableSession
+  let stamps: ImageStamps
 
-  /// The image of the first of these IDs that has one.
-  func best(_ variant: Variant, among ids: [String]) async throws(QueryFailure) -> StoredImage? {
-    for id in ids { if let image = try await own(variant, of: id) { return image } }
-    return nil
+  var atQuorum: ArtworkStore { ArtworkStore(session: session.atQuorum, stamps: stamps) }
+
+  /// The best that this ID itself has.
+  func own(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
+    let rows = try await session.execute(
+      "SELECT origin, tag, image, WRITETIME(image) AS written_at FROM marquee.artwork"
+        + " WHERE video_id = ? AND variant = ? LIMIT 1", [.text(id), .text(variant.name)])
+    guard let row = rows.first else { return nil }
+    let blob: Blob = try row.required("image")
+    let image = ImageBytes(
+      bytes: blob.bytes, contentType: variant.format.contentType, tag: try row.required("tag"),
+      source: try row.required("written_at"))
+    return StoredImage(image: image, origin: ArtworkOrigin(rawValue: try row.required("origin")) ?? .frame)
   }
 
-  private func own(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
-    let rows = try await session.execute(
-      "SELECT tag, image FROM marquee.artwork WHERE video_id = ? AND variant = ? LIMIT 1",
-      [.text(id), .text(variant.name)])
-    guard let row = rows.first else { return nil }
-    let image: Blob = try row.required("image")
-    return StoredImage(tag: try row.required("tag"), bytes: image.bytes)
+  /// Records an image that an earlier release or plain CQL has written. A later write or removal still wins.
+  func repairStamp(of found: StoredImage, _ kind: ArtworkKind, id: String) async throws(QueryFailure) {
+    let stamp = found.image.source
+    guard try await session.read(ImageStampRow.read(id)).stamp(of: kind, from: found.origin) < stamp else { return }
+    try await record(stamp, of: kind, from: found.origin, id: id, at: stamp)
+  }
+
+  /// After the images, so that a node that has the new stamp finds them.
+  private func record(
+    _ stamp: Int64, of kind: ArtworkKind, from origin: ArtworkOrigin, id: String, at timestamp: Int64
+  ) async throws(QueryFailure) {
+    guard stamps.isEnabled() else { return }
+    _ = try await session.execute(
+      ImageStampRow.set(stamp, of: kind, from: origin, id: id), timestampMicroseconds: timestamp)
   }
 
   /// Reads the smallest variant. Nil after a second without an answer.
@@ -61,11 +86,13 @@ struct ArtworkStore {
     }
     _ = try await session.execute(
       statements("DELETE FROM \(Self.editorsRow)", edit.kind, edit.videoID), timestampMicroseconds: timestamp)
+    try await record(0, of: edit.kind, from: .editor, id: edit.videoID, at: timestamp)
   }
 
   func removeAll(of id: String) async throws(QueryFailure) {
     let text = "DELETE FROM marquee.artwork WHERE video_id = ? AND variant = ?"
-    _ = try await session.execute(ArtworkKind.allCases.flatMap { statements(text, $0, id) })
+    _ = try await session.execute(
+      ArtworkKind.allCases.flatMap { statements(text, $0, id) } + [ImageStampRow.delete(id)])
   }
 
   private func statements(_ text: String, _ kind: ArtworkKind, _ id: String) -> [SimpleStatement] {
@@ -77,12 +104,14 @@ struct ArtworkStore {
   func put(
     _ images: [[UInt8]], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin, at timestamp: Int64? = nil
   ) async throws {
+    let timestamp = timestamp ?? session.nextTimestamp()
     _ = try await session.execute(
       zip(kind.variants, images).map { variant, image in
         SimpleStatement(
           "INSERT INTO marquee.artwork (video_id, variant, origin, tag, image) VALUES (?, ?, ?, ?, ?)",
-          [.text(id), .text(variant.name), .text(origin.rawValue), .text(StoredImage.tag(of: image)), .blob(image)])
+          [.text(id), .text(variant.name), .text(origin.rawValue), .text(ImageBytes.tag(of: image)), .blob(image)])
       }, timestampMicroseconds: timestamp)
+    try await record(timestamp, of: kind, from: origin, id: id, at: timestamp)
   }
 }
 
@@ -96,6 +125,7 @@ extension ArtworkStore {
       """,
       """
       (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY ((video_id, variant), origin))
-      """)
+      """),
+    ImageStamps.table,
   ]
 }

@@ -2,6 +2,7 @@
 // but its pixels reaches a viewer.
 
 import Media
+import Titles
 
 enum Resizing {
   private static let maxVariantBytes = 2 << 20

@@ -1,10 +1,9 @@
 // The sizes and formats in which a picture is kept. All are made when it comes in, so that no viewer starts a process.
 
 import HTTP
+import Titles
 
-enum ArtworkKind: String, CaseIterable, Sendable {
-  case poster, backdrop, thumbnail, logo
-
+extension ArtworkKind {
   /// Pixels, the smallest first.
   var widths: [Int] { self == .backdrop ? [320, 640, 1280, 1920] : [160, 320, 640, 960] }
 
@@ -46,9 +45,4 @@ extension Variant {
   init(_ kind: ArtworkKind, atLeast wanted: Int, format: ImageFormat) {
     self.init(kind: kind, width: kind.widths.first { $0 >= wanted } ?? kind.widths.reduce(0, max), format: format)
   }
-}
-
-/// Where a picture comes from. Rows sort by the raw values, the better first.
-enum ArtworkOrigin: String, Sendable {
-  case editor, frame
 }

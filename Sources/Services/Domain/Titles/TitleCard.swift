@@ -31,13 +31,15 @@ public struct ListedTitle<Details: APIObject>: APIListItem {
 public final class TitleCard: Sendable {
   /// Without synopses, which are most of a catalogue's bytes.
   public let title: Title
-  /// The JSON members `type`, `release_year` and `poster`, each behind a comma, for searches' results.
+  /// The JSON members `type` and `release_year`, each behind a comma, for searches' results.
   public let facts: [UInt8]
   /// The whole title's hash in this process.
   public let digest: Int
-  /// Its JSON without the closing brace: a home page has hundreds.
+  let posterDigest: Int64
+  /// Its JSON up to the part of the poster's URL that can change: a home page has hundreds.
   private let opening: [UInt8]
   private let hasTranslations: Bool
+  private let hasPosterURL: Bool
 
   init(_ whole: Title) {
     digest = whole.hashValue
@@ -46,26 +48,28 @@ public final class TitleCard: Sendable {
     for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
     for index in title.episodes.indices { title.episodes[index].synopsis = nil }
     self.title = title
-    let members = JSON.present([
-      "type": .string(title.type), "release_year": title.year.map(JSON.integer), "poster": .string(title.poster),
-    ])
+    let members = JSON.present(["type": .string(title.type), "release_year": title.year.map(JSON.integer)])
     facts = [UInt8(ascii: ",")] + members.utf8.dropFirst().dropLast()
     hasTranslations = !title.translations.isEmpty
+    hasPosterURL = title.artwork["poster"] != nil
+    posterDigest = title.posterDigest
     opening = Self.opening(title, name: title.title)
   }
 
   private static func opening(_ title: Title, name: String) -> [UInt8] {
-    let json = JSON.object([
-      "id": .string(title.id), "title": .string(name), "artwork": .string(title.poster),
-      "type": title.isSeries ? "series" : "movie",
-    ])
-    return Array(json.utf8.dropLast())
+    let url = title.artwork["poster"] ?? TitleImages.folder(of: title.id)
+    let json = JSON.object(["id": .string(title.id), "title": .string(name), "artwork": .string(url)])
+    return Array(json.utf8.dropLast(#""}"#.utf8.count))
   }
 
   /// Writes a `ListedTitle` whose details are `more`.
-  fileprivate func write(to writer: inout ByteWriter, in language: String?, isAvailable: Bool, more: [JSON.Member]) {
+  fileprivate func write(
+    to writer: inout ByteWriter, in language: String?, images: TitleImages, isAvailable: Bool, more: [JSON.Member]
+  ) {
     let isTranslated = language != nil && hasTranslations
     writer.append(isTranslated ? Self.opening(title, name: title.text(in: language).title) : opening)
+    if !hasPosterURL { writer.append(utf8: images.posterName) }
+    writer.append(title.isSeries ? #"","type":"series""# as StaticString : #"","type":"movie""#)
     writer.append(isAvailable ? #","is_available":true"# as StaticString : #","is_available":false"#)
     if more.isEmpty { writer.uint8(UInt8(ascii: "}")) } else { writer.close(with: more) }
   }
@@ -79,7 +83,9 @@ extension Shelf {
     writer.append(#""videos":["# as StaticString)
     for (index, (number, more)) in videos.enumerated() {
       if index > 0 { writer.uint8(UInt8(ascii: ",")) }
-      slots[number].card?.write(to: &writer, in: language, isAvailable: isAvailable(number, to: viewer), more: more)
+      let slot = slots[number]
+      slot.card?.write(
+        to: &writer, in: language, images: images(in: slot), isAvailable: isAvailable(number, to: viewer), more: more)
     }
     writer.uint8(UInt8(ascii: "]"))
   }

@@ -5,13 +5,23 @@ import {peekAt} from "./peek.js"
 import {failure} from "./problems.js"
 import {t} from "./texts.js"
 
-/** The first of these kinds of artwork that the title has; it fades in over what stands in its place. */
-export function artwork(id, kinds, width, {isEager = false} = {}) {
+/** Those that the nodes store. Asking only for these lets a window of another size reuse the cached images. */
+const IMAGE_WIDTHS = [160, 320, 640, 960, 1280, 1920]
+
+/**
+ * The first of these kinds of artwork that the title has; it fades in over what stands in its place.
+ * `posterURL` is the API's. Its version holds for all kinds, and lets the browser keep the image.
+ * @param {string} id @param {string[]} kinds @param {number} width
+ * @param {{isEager?: boolean, posterURL?: string}} [options]
+ */
+export function artwork(id, kinds, width, {isEager = false, posterURL} = {}) {
+  const version = posterURL?.match(/^\/api\/v1\/titles\/[^/]+\/artwork\/poster(\/\w+)$/)?.[1] ?? ""
+  const pixels = IMAGE_WIDTHS.find(one => one >= width * devicePixelRatio) ?? IMAGE_WIDTHS.at(-1)
   const left = [...kinds, kinds.at(-1)]
   const next = () => {
     if (!left.length) return image.remove()
     image.dataset.kind = left.shift()
-    image.src = apiNode() + path`/api/v1/titles/${id}/artwork/${image.dataset.kind}?width=${Math.ceil(width * devicePixelRatio)}`
+    image.src = apiNode() + path`/api/v1/titles/${id}/artwork/${image.dataset.kind}` + `${version}?width=${pixels}`
   }
   const image = h("img", {alt: "", loading: isEager ? "eager" : "lazy", decoding: "async", onload: () => image.classList.add("loaded"), onerror: next})
   next()
@@ -27,8 +37,9 @@ export function watchPath(id, episode, isDownload = false) {
 export function card(video, {words = said(video.title), action, href} = {}) {
   const isBegun = video.progress_percent !== undefined
   const width = Math.max(160, innerWidth / 9)
+  const picture = (kinds, pixels) => artwork(video.id, kinds, pixels, {posterURL: video.artwork})
   const link = h("a", {href: href || (isBegun && video.is_available ? watchPath(video.id) : path`/title/${video.id}`)},
-    h("span.art", isBegun ? artwork(video.id, ["thumbnail", "poster"], 2 * width) : artwork(video.id, ["poster"], width),
+    h("span.art", isBegun ? picture(["thumbnail", "poster"], 2 * width) : picture(["poster"], width),
       video.rank && h("span.rank", {"aria-hidden": "true"}, video.rank),
       isBegun && [h("span.disc", icon("play")), h("span.progress", {"--done": `${video.progress_percent}%`})]),
     h("span.name", words),

@@ -1,13 +1,8 @@
 // Which picture is answered, over the query engine and the operators' schema. What ffmpeg makes of an image is tried in
 // Cluster/Processes/test_library.py.
 
-import Base
 import HTTP
 import Media
-import Query
-import ServicesSchema
-import Sessions
-import TestStore
 import TestWeb
 import TestWorld
 import Testing
@@ -18,41 +13,19 @@ import World
 @testable import Artwork
 
 @Suite struct ArtworkTests {
-  private let bed: TestBed
-  private let site: Site
-  private let service: ArtworkService
-
-  init() {
-    let loop = TestLoop()
-    bed = TestBed(keyspace: nil, clock: loop.clock)
-    let schema = ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}")
-    let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("artwork"))
-    service = ArtworkService(
-      session: AvailableSession(session: session, clock: loop.clock),
-      shelf: Shelf(clock: loop.clock),
-      converter: Converter(world: loop.world, tools: MediaTools(ffmpegPath: "/f", ffprobePath: "/p"), work: "work"),
-      world: loop.world,
-      drawnPoster: { id in
-        if id == "draft" { throw Problem.notFound() }
-        return WebResponse(200, contentType: "image/svg+xml", bytes: Array("drawn".utf8))
-      })
-    site = Site(RouteTable(service.routes), loop: loop)
-    for statement in schema + ["INSERT INTO marquee.videos (video_id) VALUES ('a')"] {
-      #expect(bed.error(statement) == "")
-    }
-  }
+  private let bed = ArtworkBed()
+  private var site: Site { bed.site }
+  private var service: ArtworkService { bed.service }
 
   private func putPoster(of id: String, from origin: ArtworkOrigin) throws {
-    let images = ArtworkKind.poster.variants.map { Array("\(origin) \($0.name)".utf8) }
-    try site.loop.run { try await service.store.put(images, .poster, of: id, from: origin) }
+    try bed.put(.poster, of: id, from: origin)
+    try bed.follow(id)
   }
 
-  private func edit(_ method: HTTPMethod, _ path: String) throws -> SiteAnswer {
-    try site.ask(method, "/api/v1/catalog/\(path)", token: site.token(scopes: ["content"]), json: "<svg/>")
-  }
+  private func edit(_ method: HTTPMethod, _ path: String) throws -> SiteAnswer { try bed.edit(method, path) }
 
   @Test func theBestThereIsIsAnswered() throws {
-    #expect(try site.get("/api/v1/titles/a/poster").text == "drawn")
+    #expect(try site.get("/api/v1/titles/a/poster").text.contains(">Alpha<"))
     #expect(try site.get("/api/v1/titles/a/artwork/logo").problem == "no-artwork")
     try putPoster(of: "a", from: .editor)
     try putPoster(of: "a", from: .frame)

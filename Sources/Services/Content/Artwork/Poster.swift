@@ -1,5 +1,6 @@
 // A poster for titles that have none: its name in large letters below shapes that are its own, in its genre's colours.
-// An SVG, so it is sharp on any screen and weighs a kilobyte.
+// An SVG, so it is sharp on any screen and weighs a kilobyte. Browsers keep it for good: a change to the drawing
+// needs a new `Title.posterDesign`.
 
 import Base
 import HTTP

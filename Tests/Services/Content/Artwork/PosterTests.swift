@@ -2,7 +2,7 @@
 
 import Testing
 
-@testable import Catalog
+@testable import Artwork
 
 @Suite struct PosterTests {
   private static let titles = [
@@ -22,6 +22,11 @@ import Testing
       #expect(try number(/cy="(-?\d+)"/, in: svg) + number(/\br="(\d+)"/, in: svg) < top)
       #expect(try number(/y1="\d+" y2="(\d+)"/, in: svg) <= top && top >= 300)
     }
+  }
+
+  @Test func theTitleIsEscaped() {
+    let svg = Poster(title: "Tom & <Jerry>", year: 1940, genres: ["Animated"], id: "a").svg
+    #expect(svg.contains("Tom &amp;") && !svg.contains("<Jerry"))
   }
 
   @Test func everyPaletteHasEnoughContrast() throws {

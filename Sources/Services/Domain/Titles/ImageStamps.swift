@@ -1,0 +1,108 @@
+// When each title's stored images were written. A write time identifies an image in all its sizes, so a node that has
+// these stamps knows without a read whether its copy of an image is current, and which version a URL must name.
+
+import Base
+import Codec
+import Sessions
+import Web
+
+public enum ArtworkKind: String, CaseIterable, Sendable {
+  case poster, backdrop, thumbnail, logo
+
+  var index: Int {
+    switch self {
+    case .poster: 0
+    case .backdrop: 1
+    case .thumbnail: 2
+    case .logo: 3
+    }
+  }
+}
+
+/// Where an image comes from. Rows sort by the raw values, the better first.
+public enum ArtworkOrigin: String, CaseIterable, Sendable {
+  case editor, frame
+}
+
+/// One video ID's row of `ImageStamps.table`.
+public struct ImageStampRow {
+  fileprivate var writtenAt: [String: Int64]
+
+  private static func key(_ kind: ArtworkKind, _ origin: ArtworkOrigin) -> String {
+    "\(kind.rawValue) \(origin.rawValue)"
+  }
+
+  /// 0 if there is no such image.
+  public func stamp(of kind: ArtworkKind, from origin: ArtworkOrigin) -> Int64 {
+    writtenAt[Self.key(kind, origin)] ?? 0
+  }
+
+  public static func read(_ id: String) -> TableRead<ImageStampRow> {
+    TableRead("SELECT written_at FROM marquee.artwork_stamps WHERE video_id = ?", [.text(id)]) {
+      rows throws(QueryFailure) in ImageStampRow(writtenAt: try rows.first?.optional("written_at") ?? [:])
+    }
+  }
+
+  public static var all: TableRead<[(id: String, row: ImageStampRow)]> {
+    TableRead("SELECT video_id, written_at FROM marquee.artwork_stamps") { rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) in
+        (try row.required("video_id"), ImageStampRow(writtenAt: try row.optional("written_at") ?? [:]))
+      }
+    }
+  }
+
+  /// Run it with the timestamp of the images' own write, so that the same write wins in both tables.
+  /// - Parameter stamp: 0 for a removal. The row stays, so that a sweep sees the removal too.
+  public static func set(_ stamp: Int64, of kind: ArtworkKind, from origin: ArtworkOrigin, id: String)
+    -> SimpleStatement
+  {
+    SimpleStatement(
+      "UPDATE marquee.artwork_stamps SET written_at[?] = ? WHERE video_id = ?",
+      [.text(key(kind, origin)), .bigint(stamp), .text(id)])
+  }
+
+  public static func delete(_ id: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.artwork_stamps WHERE video_id = ?", [.text(id)])
+  }
+}
+
+/// A node's copy of the stamps, which the catalogue keeps current with the rest of the shelf. Loop-bound.
+public final class ImageStamps {
+  public static let table = ServiceTable(
+    "marquee.artwork_stamps",
+    """
+    The write times of a title's rows in artwork, in microseconds, by kind and origin (such as poster editor). 0 marks
+    a removed image. The versions in image URLs are made of them.
+    """,
+    "(video_id TEXT PRIMARY KEY, written_at MAP<TEXT, BIGINT>)")
+
+  /// Whether every node records its writes of images, and serves versioned URLs.
+  public var isEnabled: () -> Bool = { false }
+  /// Equal on all nodes whose copies are equal, and 0 for an empty one.
+  public private(set) var digest: UInt64 = 0
+  /// The best image's stamp, by `ArtworkKind.index`.
+  private var best = ShardedDictionary<SIMD4<Int64>>()
+
+  /// That of the image that is served for this ID itself; 0 if it has none.
+  public func stamp(of kind: ArtworkKind, id: String) -> Int64 { stamps(of: id)[kind.index] }
+
+  func stamps(of id: String) -> SIMD4<Int64> { best[id] ?? .zero }
+
+  public func set(_ row: ImageStampRow, of id: String) {
+    var new = SIMD4<Int64>.zero
+    for kind in ArtworkKind.allCases where !row.writtenAt.isEmpty {
+      new[kind.index] = ArtworkOrigin.allCases.map { row.stamp(of: kind, from: $0) }.first { $0 != 0 } ?? 0
+    }
+    let old = stamps(of: id)
+    guard new != old else { return }
+    let seed = XXH3.hash(Array(id.utf8))
+    if old != .zero { digest &-= Self.hash(old, seed: seed) }
+    if new != .zero { digest &+= Self.hash(new, seed: seed) }
+    best[id] = new == .zero ? nil : new
+  }
+
+  /// Each stamp is mixed in as the seed of an empty input, which allocates nothing.
+  static func hash(_ stamps: SIMD4<Int64>, seed: UInt64 = 0) -> UInt64 {
+    stamps.indices.reduce(seed) { XXH3.hash([], seed: $0 &+ UInt64(bitPattern: stamps[$1])) }
+  }
+}
