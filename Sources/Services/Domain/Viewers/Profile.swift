@@ -32,7 +32,7 @@ public struct Profile: AuthorizedProfile, Equatable {
   /// False for a node's canary, which has no row in `users`.
   public internal(set) var isCustomer = true
   /// See `ProfileEpochs`; read where the lookup is `withEpoch`.
-  public internal(set) var epoch: Int64 = 0
+  public internal(set) var epoch = ProfileEpoch()
 }
 
 extension UUID {

@@ -202,7 +202,7 @@ final class Positions {
   private func write(_ sitting: Sitting, isNewest: Bool) async throws {
     let writes = (sitting.isAllowed ? [sitting.history] : []) + (isNewest ? [sitting.bookmark] : [])
     if !writes.isEmpty { _ = try await session.execute(writes, timestampMicroseconds: sitting.timestamp) }
-    try await epochs.advance(sitting.profileID)
+    try await epochs.advance(sitting.profileID, after: ProfileChange(.viewing, of: sitting.report.videoID))
   }
 
   func endSilentSittings() async throws {

@@ -40,7 +40,7 @@ struct WatchedMarks {
     else { throw Problem(404, "no-episode", "No such episode", "Use the ID of an episode that the profile may play.") }
 
     let row = try await positions.bookmark(of: seriesID, profile)
-    let progress = try await positions.episodes.progress(in: series, of: profile.id, bookmark: row)
+    let progress = try await positions.episodes.progress(in: series, of: profile.id, bookmark: row, only: [])
     let writtenAt = try row?.writtenAtMicroseconds ?? 0
     let timestamp = max(session.nextTimestamp(), writtenAt &+ 1)
     let isNext = isWatched && ViewingOrder(of: series, shelf, for: viewer).start(with: progress)?.id == id
@@ -54,7 +54,7 @@ struct WatchedMarks {
     let bookmark = Bookmark(episodeID: id, positionMilliseconds: 0, isCompleted: isWatched)
     let move = ViewingTable.setBookmark(bookmark, of: seriesID, profileID: profile.id, atMilliseconds: timestamp / 1000)
     _ = try await session.execute(move, timestampMicroseconds: timestamp)
-    try await positions.epochs.advance(profile.id)
+    try await positions.epochs.advance(profile.id, after: ProfileChange(.viewing, of: seriesID))
     return WebResponse(204)
   }
 }
