@@ -83,7 +83,7 @@ extension ListService: Service {
         answers: [(200, "The titles, sorted by video_id.")] + Profile.refusals,
         result: .response(APIPage<ListedTitle<Rating>>.self)
       ) { request in
-        let thumbs = try await self.marks(request.profile.id).thumbs.sorted { $0.key < $1.key }
+        let thumbs = try await self.ratings(of: request.profile.id)
         return try self.page(thumbs.map { ($0, Rating(thumb: $1)) }, request)
       },
       Route(
@@ -108,19 +108,26 @@ extension ListService: Service {
   /// As `title(of:)`, or one that is gone from the catalogue and not from the profile's marks.
   private func markedTitle(of request: WebRequest) async throws -> String {
     do { return try await title(of: request) } catch let problem as Problem {
-      let (id, marks) = (request.parameters["video_id"] ?? "", try await marks(request.profile.id))
-      guard marks.thumbs[id] != nil || marks.list.contains(where: { $0.videoID == id }) else { throw problem }
+      guard let id = try? request.parameter("video_id").text(), try await isRatedOrListed(id, by: request.profile.id)
+      else { throw problem }
       return id
     }
   }
 
-  private func page(_ all: [(id: String, more: some APIObject)], _ request: WebRequest) throws -> WebResponse {
+  private func page<Details: APIObject>(_ all: [(id: String, more: Details)], _ request: WebRequest) throws
+    -> WebResponse
+  {
     guard shelf.isWhole else { throw Shelf.notReady }
     let profile = try request.profile
     let admits = shelf.filter(for: try shelf.viewer(of: request))
-    let shown = all.compactMap { id, more in shelf.number(of: id).map { ($0, more) } }.filter { admits($0.0) }
     let cursors = Cursors(of: "\(request.head.target.path) \(profile.id)")
-    let page = shown.dropFirst(try cursors.offset(request.query)).prefix(Self.pageTitles)
+    let offset = try cursors.offset(request.query)
+    var shown: [(number: Int, more: Details)] = []
+    // One more tells whether there is another page.
+    for (id, more) in all where shown.count - Self.pageTitles <= offset {
+      if let number = shelf.number(of: id), admits(number) { shown.append((number, more)) }
+    }
+    let page = shown.dropFirst(offset).prefix(Self.pageTitles)
     var writer = ByteWriter()
     writer.append(utf8: "{")
     shelf.write(

@@ -16,6 +16,8 @@ public final class ListService {
   let shelf: Shelf
   private let session: AvailableSession
   private let epochs: ProfileEpochs
+  private let lookup: MarkLookup
+  private let quota: MarkQuota
   private let clock: any Clock
   private let titles: any TitleSource
 
@@ -24,17 +26,29 @@ public final class ListService {
     self.shelf = shelf
     self.titles = titles
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
+    lookup = MarkLookup(session: session)
+    quota = MarkQuota(session: session)
     clock = world.clock
   }
 
-  public static var tables: [ServiceTable] { Marks.tables }
+  public static var tables: [ServiceTable] { Marks.tables + [ProfileChanges.table] }
 
   /// Reads a profile's marks, and deletes the rows of its list that count no more.
   func marks(_ profileID: UUID) async throws -> Marks {
-    let found = try await session.execute(Marks.reads(profileID))
-    let marks = try Marks(list: found[0], marks: found[1])
+    let (listRows, all) = try await session.read(ListRows.all(of: profileID), Marks.all(of: profileID))
+    let marks = Marks(listRows, all)
     try await delete(marks.surplus.prefix(Self.maxTidied), of: profileID)
     return marks
+  }
+
+  /// In the order of the titles' IDs.
+  func ratings(of profileID: UUID) async throws -> [(id: String, thumb: Thumb)] {
+    try await session.read(Marks.all(of: profileID)).compactMap { mark in mark.thumb.map { (mark.videoID, $0) } }
+  }
+
+  func isRatedOrListed(_ videoID: String, by profileID: UUID) async throws -> Bool {
+    let found = try await lookup.find(videoID, of: profileID)
+    return found.mark.thumb != nil || !found.listings.isEmpty
   }
 
   /// The film or the series that a request's path names.
@@ -51,40 +65,41 @@ public final class ListService {
 
   /// A title that is there already comes to the front: a removal that this node has not heard of must not take it.
   func add(_ videoID: String, to profileID: UUID) async throws {
-    let marks = try await marks(profileID)
-    let older = marks.list.filter { $0.videoID == videoID }
-    guard marks.list.count - older.count < Marks.maxListed else {
-      throw Problem(409, "list-full", "The list is full", "It has \(Marks.maxListed) titles: remove one first.")
+    let found = try await lookup.find(videoID, of: profileID)
+    if found.listings.isEmpty, found.maxListLength >= Marks.maxListed {
+      // The copy may have many rows that are gone.
+      lookup.forget(profile: profileID)
+      guard try await marks(profileID).list.count(where: { $0.videoID != videoID }) < Marks.maxListed else {
+        throw Problem(409, "list-full", "The list is full", "It has \(Marks.maxListed) titles: remove one first.")
+      }
     }
-    let at = time(after: max(older.first?.addedAt ?? 0, marks.unlistedAt[videoID] ?? 0))
-    try await session.write(Marks.list(videoID, profileID: profileID, atMilliseconds: at))
-    try await delete(older, of: profileID)
-    try await epochs.advance(profileID)
+    let at = time(after: max(found.listings.first?.addedAt ?? 0, found.mark.unlistedAt ?? 0))
+    try await session.write(ListRows.insert(videoID, profileID: profileID, atMilliseconds: at))
+    try await delete(found.listings, of: profileID)
+    try await epochs.advance(profileID, after: ProfileChange(.list, of: videoID))
   }
 
   func remove(_ videoID: String, from profileID: UUID) async throws {
-    let marks = try await marks(profileID)
-    let rows = marks.list.filter { $0.videoID == videoID }
+    let found = try await lookup.find(videoID, of: profileID)
     // Whoever has said too much can still empty his list.
-    if hasRoom(for: videoID, in: marks) {
-      try await note(.unlisted, time(after: rows.first?.addedAt ?? 0), videoID, profileID)
-    }
-    try await delete(rows, of: profileID)
-    try await epochs.advance(profileID)
+    let isNoted = try await hasRoom(for: found.mark, profileID)
+    if isNoted { try await note(.unlisted, time(after: found.listings.first?.addedAt ?? 0), videoID, profileID) }
+    try await delete(found.listings, of: profileID)
+    try await epochs.advance(profileID, after: isNoted ? ProfileChange(.list, of: videoID) : nil)
   }
 
   /// - Parameter thumb: nil takes it back.
   func rate(_ videoID: String, _ thumb: Thumb?, for profileID: UUID) async throws {
     if thumb != nil { try await checkRoom(for: videoID, profileID) }
     try await session.write(Marks.set(thumb, of: videoID, profileID: profileID))
-    try await epochs.advance(profileID)
+    try await epochs.advance(profileID, after: ProfileChange(.mark, of: videoID))
   }
 
   /// Until it is played again.
   func hide(_ videoID: String, from profileID: UUID) async throws {
     try await checkRoom(for: videoID, profileID)
     try await note(.hidden, clock.wallMilliseconds, videoID, profileID)
-    try await epochs.advance(profileID)
+    try await epochs.advance(profileID, after: ProfileChange(.mark, of: videoID))
   }
 
   /// Now, or just behind what another node's clock has written; not as far ahead as plain CQL may write.
@@ -99,16 +114,15 @@ public final class ListService {
   }
 
   private func delete(_ entries: some Sequence<Marks.Entry>, of profileID: UUID) async throws {
-    _ = try await session.execute(entries.map { Marks.delete($0, profileID: profileID) })
+    _ = try await session.execute(entries.map { ListRows.delete($0, profileID: profileID) })
   }
 
-  private func hasRoom(for id: String, in marks: Marks) -> Bool {
-    marks.markedCount < Marks.maxMarked || marks.thumbs[id] != nil
-      || (marks.unlistedAt[id] ?? marks.hiddenAt[id]) != nil
+  private func hasRoom(for mark: Marks.Mark, _ profileID: UUID) async throws -> Bool {
+    mark.isEmpty ? try await quota.admitsMark(by: profileID) : true
   }
 
   private func checkRoom(for videoID: String, _ profileID: UUID) async throws {
-    if hasRoom(for: videoID, in: try await marks(profileID)) { return }
+    if try await hasRoom(for: session.read(Marks.mark(of: videoID, profileID: profileID)), profileID) { return }
     throw Problem(
       409, "marks-full", "Too many titles are marked", "The limit is \(Marks.maxMarked). Remove a rating first.")
   }
@@ -119,6 +133,7 @@ public final class ListService {
     var lists: [JSON] = []
     for id in person.profileIDs {
       let marks = try await marks(id)
+      let changed = try await session.read(ProfileChanges.videoIDs(of: id))
       lists.append(
         .object([
           "profile_id": .string("\(id)"),
@@ -127,14 +142,16 @@ public final class ListService {
           "ratings": .object(marks.thumbs.sorted { $0.key < $1.key }.map { JSON.Member($0, .string($1.rawValue)) }),
           "removed_from_list": .array(marks.unlistedAt.keys.sorted().map(JSON.string)),
           "removed_from_continue_watching": .array(marks.hiddenAt.keys.sorted().map(JSON.string)),
+          "recently_changed_titles": .array(changed.sorted().map(JSON.string)),
         ]))
     }
     return [JSON.Member("lists", .array(lists))]
   }
 
   public func forget(profile profileID: UUID) async throws {
+    lookup.forget(profile: profileID)
     _ = try await session.execute(
-      Marks.deleteAll(of: profileID),
+      Marks.deleteAll(of: profileID) + [ProfileChanges.delete(profileID)],
       timestampMicroseconds: Person.endMicroseconds(clock))
   }
 }

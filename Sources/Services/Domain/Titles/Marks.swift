@@ -15,6 +15,18 @@ public struct Marks: Equatable, Sendable {
     public var videoID: String
     /// Milliseconds since 1970, as all times here.
     public var addedAt: Int64
+
+    func isRemoved(by unlistedAt: Int64?) -> Bool { addedAt <= (unlistedAt ?? .min) }
+  }
+
+  /// A row of `title_marks`, which is empty if there is none.
+  public struct Mark: Sendable {
+    public let videoID: String
+    public fileprivate(set) var thumb: Thumb?
+    public fileprivate(set) var unlistedAt: Int64?
+    fileprivate var hiddenAt: Int64?
+
+    public var isEmpty: Bool { thumb == nil && unlistedAt == nil && hiddenAt == nil }
   }
 
   public static let maxListed = 1000
@@ -28,34 +40,47 @@ public struct Marks: Equatable, Sendable {
   public private(set) var thumbs: [String: Thumb] = [:]
   public private(set) var unlistedAt: [String: Int64] = [:]
   public private(set) var hiddenAt: [String: Int64] = [:]
-  public private(set) var markedCount = 0
+  private var listRows = ListRows()
 
   public init() {}
 
-  /// What `init(list:marks:)` is given the answers of.
-  public static func reads(_ profileID: UUID) -> [SimpleStatement] {
-    [
-      SimpleStatement(
-        "SELECT video_id, added_at FROM marquee.my_list WHERE profile_id = ? LIMIT ?",
-        [.uuid(profileID), .int(2 * maxListed)]),
-      SimpleStatement(
-        "SELECT video_id, thumb, unlisted_at, hidden_at FROM marquee.title_marks WHERE profile_id = ? LIMIT ?",
-        [.uuid(profileID), .int(2 * maxMarked)]),
-    ]
+  /// - Parameter marks: all of the profile's.
+  public init(_ listRows: ListRows, _ marks: [Mark]) {
+    self.listRows = listRows
+    thumbs.reserveCapacity(marks.count)
+    for mark in marks {
+      if let thumb = mark.thumb { thumbs[mark.videoID] = thumb }
+      if let time = mark.unlistedAt { unlistedAt[mark.videoID] = time }
+      if let time = mark.hiddenAt { hiddenAt[mark.videoID] = time }
+    }
+    makeList()
   }
 
-  public init(list rows: Rows, marks: Rows) throws(QueryFailure) {
-    markedCount = marks.count
-    for row in marks {
-      let id: String = try row.required("video_id")
-      thumbs[id] = Thumb(rawValue: try row.optional("thumb") ?? "")
-      unlistedAt[id] = try row.optional("unlisted_at")
-      hiddenAt[id] = try row.optional("hidden_at")
+  /// About.
+  public var byteCount: Int { 128 * (listRows.entries.count + thumbs.count + unlistedAt.count + hiddenAt.count) }
+
+  /// - Parameter newest: the result of `ListRows.newest`; nil if the list has not changed.
+  /// - Returns: nil if the list has changed too much.
+  public func updated(with marks: [Mark], newest: ListRows?) -> Marks? {
+    var updated = self
+    for mark in marks {
+      updated.thumbs[mark.videoID] = mark.thumb
+      updated.unlistedAt[mark.videoID] = mark.unlistedAt
+      updated.hiddenAt[mark.videoID] = mark.hiddenAt
     }
-    var listed: Set<String> = []
-    for row in rows {
-      let entry = Entry(videoID: try row.required("video_id"), addedAt: try row.optional("added_at") ?? 0)
-      let isRemoved = entry.addedAt <= unlistedAt[entry.videoID] ?? .min
+    guard let newest else { return updated }
+    guard let rows = listRows.updated(with: newest) else { return nil }
+    updated.listRows = rows
+    updated.makeList()
+    return updated
+  }
+
+  private mutating func makeList() {
+    list = []
+    surplus = []
+    var listed = Set<String>(minimumCapacity: listRows.entries.count)
+    for entry in listRows.entries {
+      let isRemoved = entry.isRemoved(by: unlistedAt[entry.videoID])
       if !isRemoved, listed.insert(entry.videoID).inserted { list.append(entry) } else { surplus.append(entry) }
     }
   }
@@ -77,15 +102,11 @@ extension Marks {
 
   /// As long as a bookmark lasts.
   private static let momentSeconds = 730 * 86_400
+  private static let select =
+    "SELECT video_id, thumb, unlisted_at, hidden_at FROM marquee.title_marks WHERE profile_id = ?"
 
   public static let tables = [
-    ServiceTable(
-      "marquee.my_list",
-      "A core table, whose layout is fixed. The titles on a profile's list.",
-      """
-      (profile_id UUID, video_id TEXT, added_at TIMESTAMP, PRIMARY KEY ((profile_id), added_at, video_id)) WITH
-      CLUSTERING ORDER BY (added_at DESC)
-      """),
+    ListRows.table,
     ServiceTable(
       "marquee.title_marks",
       """
@@ -97,6 +118,38 @@ extension Marks {
       ((profile_id), video_id))
       """),
   ]
+
+  /// In the order of their IDs.
+  public static func all(of profileID: UUID) -> TableRead<[Mark]> {
+    TableRead(select + " LIMIT ?", [.uuid(profileID), .int(2 * maxMarked)], decode: marks)
+  }
+
+  public static func mark(of videoID: String, profileID: UUID) -> TableRead<Mark> {
+    TableRead(select + " AND video_id = ?", [.uuid(profileID), .text(videoID)]) { rows throws(QueryFailure) in
+      try marks(in: rows).first ?? Mark(videoID: videoID)
+    }
+  }
+
+  /// How many titles the profile has marked, up to `maxMarked`.
+  public static func count(of profileID: UUID) -> TableRead<Int> {
+    TableRead(
+      "SELECT thumb FROM marquee.title_marks WHERE profile_id = ? LIMIT ?", [.uuid(profileID), .int(maxMarked)]
+    ) {
+      $0.count
+    }
+  }
+
+  private static func marks(in rows: Rows) throws(QueryFailure) -> [Mark] {
+    let ids = try rows.texts("video_id")
+    let thumbs = try rows.texts("thumb")
+    let unlistedAt = try rows.integers("unlisted_at")
+    let hiddenAt = try rows.integers("hidden_at")
+    return ids.indices.map { row in
+      Mark(
+        videoID: ids[row] ?? "", thumb: thumbs[row].flatMap(Thumb.init(rawValue:)), unlistedAt: unlistedAt[row],
+        hiddenAt: hiddenAt[row])
+    }
+  }
 
   /// - Parameter profileID: nil for all profiles.
   public static func ratings(of profileID: UUID?, maxRows: Int) -> TableRead<[Rating]> {
@@ -115,18 +168,6 @@ extension Marks {
     }
   }
 
-  public static func list(_ videoID: String, profileID: UUID, atMilliseconds: Int64) -> SimpleStatement {
-    SimpleStatement(
-      "INSERT INTO marquee.my_list (profile_id, added_at, video_id) VALUES (?, ?, ?)",
-      [.uuid(profileID), .timestamp(atMilliseconds), .text(videoID)])
-  }
-
-  public static func delete(_ entry: Entry, profileID: UUID) -> SimpleStatement {
-    SimpleStatement(
-      "DELETE FROM marquee.my_list WHERE profile_id = ? AND added_at = ? AND video_id = ?",
-      [.uuid(profileID), .timestamp(entry.addedAt), .text(entry.videoID)])
-  }
-
   public static func set(_ thumb: Thumb?, of videoID: String, profileID: UUID) -> SimpleStatement {
     SimpleStatement(
       "UPDATE marquee.title_marks SET thumb = ? WHERE profile_id = ? AND video_id = ?",
@@ -143,7 +184,7 @@ extension Marks {
 
   public static func deleteAll(of profileID: UUID) -> [SimpleStatement] {
     [
-      SimpleStatement("DELETE FROM marquee.my_list WHERE profile_id = ?", [.uuid(profileID)]),
+      ListRows.deleteAll(of: profileID),
       SimpleStatement("DELETE FROM marquee.title_marks WHERE profile_id = ?", [.uuid(profileID)]),
     ]
   }
