@@ -43,16 +43,17 @@ struct RowMaker {
   let nowMilliseconds: Int64
 
   func make() -> PersonalRows {
-    let thumbs = taste.marks.thumbs.sorted { $0.key < $1.key }
     var made = PersonalRows()
-    let viewings = taste.watched.compactMap { one -> SeenTitle? in
-      guard let title = shelf[one.videoID]?.card?.title, let liking = one.liking(of: title, shelf) else { return nil }
-      return SeenTitle(one.videoID, weight: liking)
+    made.seen.reserveCapacity(taste.watched.count + taste.marks.thumbs.count)
+    let watched = viewings(addingTo: &made.seen)
+    var likedIDs: [String] = []
+    for (id, thumb) in taste.marks.thumbs {
+      if thumb == .up { likedIDs.append(id) }
+      guard let number = shelf.number(of: id) else { continue }
+      made.seen.insert(Int32(number))
+      if thumb == .down { made.disliked.insert(Int32(number)) }
     }
-    made.seen = numbers(viewings.map(\.id) + thumbs.map(\.key))
-    made.disliked = numbers(thumbs.filter { $0.value == .down }.map(\.key))
-    let watched = viewings.prefix(Self.maxCauses).compactMap { liked($0.id, weight: $0.weight) }
-    let all = watched + thumbs.filter { $0.value == .up }.prefix(Self.maxCauses).compactMap { liked($0.key) }
+    let all = watched + likedIDs.sorted().prefix(Self.maxCauses).compactMap { liked($0) }
     let listed = taste.marks.list.prefix(Self.maxCauses).compactMap { liked($0.videoID) }
     let list = taste.marks.list.compactMap { shelf.number(of: $0.videoID) }.picks(Marks.maxListed, where: admits)
     made.rows = [
@@ -72,12 +73,31 @@ struct RowMaker {
     return made
   }
 
-  /// For a title's own page.
-  func picks(like id: String) -> [Row.Pick] {
-    similar(to: [liked(id)].compactMap(\.self), not: numbers([id]))
+  /// Adds every viewing to `seen`. Most older ones need no look at their titles for that.
+  /// - Returns: the latest, which speak for other titles.
+  private func viewings(addingTo seen: inout Set<Int32>) -> [Liked] {
+    var causes: [Liked] = []
+    var count = 0
+    for one in taste.watched {
+      guard let number = one.number ?? shelf.number(of: one.videoID) else { continue }
+      if count >= Self.maxCauses, taste.isCertainViewing(one) {
+        seen.insert(Int32(number))
+        continue
+      }
+      guard let card = shelf.slots[number].card, let liking = taste.liking(of: one, in: card.title, shelf) else {
+        continue
+      }
+      seen.insert(Int32(number))
+      if count < Self.maxCauses, let cause = liked(one.videoID, weight: liking) { causes.append(cause) }
+      count += 1
+    }
+    return causes
   }
 
-  private func numbers(_ ids: [String]) -> Set<Int32> { Set(ids.compactMap(shelf.number).map(Int32.init)) }
+  /// For a title's own page.
+  func picks(like id: String) -> [Row.Pick] {
+    similar(to: [liked(id)].compactMap(\.self), not: shelf.number(of: id).map { [Int32($0)] } ?? [])
+  }
 
   /// Nil for what the profile is not shown, which no reason may name, or has turned down.
   private func liked(_ id: String, weight: Float = 1) -> Liked? {
@@ -91,9 +111,9 @@ struct RowMaker {
   func continueWatching() -> Row {
     var found: [(number: Int, resumption: Resumption, since: Int64)] = []
     for one in taste.watched where found.count < Row.maxTitles || one.bookmark.episodeID != nil {
-      guard one.atMilliseconds > taste.marks.hiddenAt[one.videoID] ?? .min, let number = shelf.number(of: one.videoID),
-        admits(number), let title = shelf.slots[number].card?.title,
-        let resumption = taste.resumption(of: one, in: title, shelf, for: viewer)
+      guard !one.isFinishedFilm, one.atMilliseconds > (taste.marks.hiddenAt[one.videoID] ?? .min),
+        let number = one.number ?? shelf.number(of: one.videoID), admits(number), let card = shelf.slots[number].card,
+        let resumption = taste.resumption(of: one, in: card.title, shelf, for: viewer)
       else { continue }
       let release = resumption.episode.flatMap { shelf[$0.id]?.card?.title.releaseMilliseconds }
       found.append((number, resumption, max(one.atMilliseconds, release ?? .min)))

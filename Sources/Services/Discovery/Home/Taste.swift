@@ -1,9 +1,11 @@
 // What the store has of a profile. Its two halves are read side by side, each within a deadline: one that fails is
-// taken as it was known, and where it was not, the page has popular titles in its rows' place.
+// taken as it was known, and where it was not, the page has popular titles in its rows' place. After a change,
+// only the titles that `ProfileChanges` names are read again.
 
 import Base
 import Sessions
 import Titles
+import Viewers
 import Web
 import World
 
@@ -13,18 +15,19 @@ struct Taste: Equatable {
     var bookmark: Bookmark
     /// Since 1970.
     var atMilliseconds: Int64
-    /// Where its latest rows in the history ended.
-    var history: [Bookmark] = []
-    /// Whether its rows in the history, if it has any, are older than those that were read.
-    var isBeforeHistory = false
+    /// On the shelf; nil if it was not there when this was read.
+    var number: Int?
+    /// The title under which its rows in the history are stored, if that is another.
+    var formerID: String?
 
-    /// As `Title.liking`; nil if it is no viewing. Only what the profile could play is in the history.
-    func liking(of title: Title, _ shelf: Shelf) -> Float? {
-      let isMarkedWatched = bookmark.episodeID != nil && bookmark.isCompleted && bookmark.positionMilliseconds == 0
-      guard !history.isEmpty || isBeforeHistory || isMarkedWatched else { return nil }
-      // Autoplay leaves the bookmark at the start of the episode after the one that was watched.
-      if isBeforeHistory, title.episode(bookmark.episodeID)?.id != title.firstEpisode?.id { return 1 }
-      return history.reduce(title.liking(by: bookmark, shelf)) { $0 ?? title.liking(by: $1, shelf) }
+    /// Nothing on the shelf can put it into Continue Watching.
+    var isFinishedFilm: Bool { bookmark.isCompleted && bookmark.episodeID == nil }
+
+    init(_ viewing: Viewing, _ shelf: Shelf) {
+      videoID = viewing.videoID
+      bookmark = viewing.bookmark
+      atMilliseconds = viewing.atMilliseconds
+      number = shelf.number(of: videoID)
     }
   }
 
@@ -39,6 +42,9 @@ struct Taste: Equatable {
   /// Half of it for a quorum, the rest for any replica.
   private static let patience = Duration.seconds(1)
   private static let historyRows = 20
+  private static let maxBookmarks = 5000
+  /// For more, reading everything is as cheap.
+  private static let maxUpdatedTitles = 16
 
   /// The latest first, each title once.
   private(set) var watched: [Watched] = []
@@ -46,26 +52,72 @@ struct Taste: Equatable {
   /// By video ID.
   private(set) var detours: [String: Detour] = [:]
 
+  /// The latest first.
+  private var bookmarks: [Watched] = []
+  /// Where each title's rows among the latest of the history ended.
+  private var history: [String: [Bookmark]] = [:]
+  /// The start of the oldest of those rows; nil if they are the whole history.
+  private var historyStartMilliseconds: Int64?
+
   /// About.
-  var byteCount: Int {
-    watched.reduce(0) { $0 + 80 + $1.videoID.utf8.count + 32 * $1.history.count } + 128
-      * (marks.list.count + marks.surplus.count + marks.markedCount + detours.count)
-  }
+  var byteCount: Int { 128 * (watched.count + bookmarks.count + history.count + detours.count) + marks.byteCount }
+
+  // MARK: Reading
 
   /// - Returns: whether both halves were read.
   mutating func read(_ profileID: UUID, _ session: AvailableSession, _ shelf: Shelf) async -> Bool {
-    let bookmarks = ViewingTable.bookmarks(of: profileID, limit: 5000)
-    // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
-    let history = ViewingTable.history(of: profileID, limit: Self.historyRows)
-    let reads = [bookmarks.statement, history.statement] + Marks.reads(profileID)
+    let list = ListRows.all(of: profileID)
+    let marked = Marks.all(of: profileID)
+    let reads = [
+      ViewingTable.bookmarks(of: profileID, limit: Self.maxBookmarks).statement, Self.latestHistory(of: profileID),
+      list.statement, marked.statement,
+    ]
     let found = await session.attempt(reads, within: Self.patience)
-    if let first = found[0], let second = found[1],
-      let read = try? Self.watched(bookmarks.decode(first), history: history.decode(second))
-    {
-      watched = Self.followingMovedEpisodes(read, shelf)
+    if let all = try? found[0].map(Viewing.all), let latest = try? found[1].map(Viewing.all) {
+      bookmarks = Self.latestFirst(all).map { Watched(all[$0], shelf) }
+      combineBookmarks(with: latest, shelf)
     }
-    if let list = found[2], let rows = found[3], let read = try? Marks(list: list, marks: rows) { marks = read }
+    if let rows = try? found[2].map(list.decode), let all = try? found[3].map(marked.decode) {
+      marks = Marks(rows, all)
+    }
     return found.allSatisfy { $0 != nil }
+  }
+
+  /// Rereads what has changed since an epoch, at which this was complete.
+  /// - Returns: false if the profile must be read whole.
+  mutating func update(_ profile: Profile, since epoch: ProfileEpoch, _ session: AvailableSession, _ shelf: Shelf) async
+    -> Bool
+  {
+    let changes = await ProfileChanges.read(
+      from: epoch, to: profile.epoch, of: profile.id, session, within: Self.patience)
+    guard let changes, changes.count <= Self.maxUpdatedTitles else { return false }
+    let viewed = changes.filter { $0.kind == .viewing }.map(\.videoID)
+    let marked = changes.filter { $0.kind != .viewing }.map { Marks.mark(of: $0.videoID, profileID: profile.id) }
+    let list = changes.contains { $0.kind == .list } ? ListRows.newest(of: profile.id) : nil
+    var reads = marked.map(\.statement)
+    if let list { reads.append(list.statement) }
+    if !viewed.isEmpty {
+      reads += [ViewingTable.bookmarks(of: profile.id, in: viewed).statement, Self.latestHistory(of: profile.id)]
+    }
+    let found = await session.attempt(reads, within: Self.patience).compactMap(\.self)
+    guard found.count == reads.count else { return false }
+    do {
+      let newest = try list?.decode(found[marked.count])
+      guard let updated = marks.updated(with: try zip(marked, found).map { try $0.decode($1) }, newest: newest) else {
+        return false
+      }
+      marks = updated
+      if !viewed.isEmpty {
+        replaceBookmarks(of: viewed, with: try Viewing.all(in: found[found.count - 2]), shelf)
+        combineBookmarks(with: try Viewing.all(in: found[found.count - 1]), shelf)
+      }
+      return true
+    } catch { return false }
+  }
+
+  /// Other systems write only this table (Cluster/docs/cql.md, "Core tables").
+  private static func latestHistory(of profileID: UUID) -> SimpleStatement {
+    ViewingTable.history(of: profileID, limit: historyRows).statement
   }
 
   /// Call it after `read`. It reads nothing unless a bookmark in a special has changed.
@@ -89,6 +141,26 @@ struct Taste: Equatable {
     return true
   }
 
+  // MARK: Looking
+
+  /// As `Title.liking`; nil if it is no viewing. Only what the profile could play is in the history.
+  func liking(of one: Watched, in title: Title, _ shelf: Shelf) -> Float? {
+    let rows = history[one.formerID ?? one.videoID] ?? []
+    let isBeforeHistory = rows.isEmpty && isOld(one)
+    let bookmark = one.bookmark
+    let isMarkedWatched = bookmark.episodeID != nil && bookmark.isCompleted && bookmark.positionMilliseconds == 0
+    guard !rows.isEmpty || isBeforeHistory || isMarkedWatched else { return nil }
+    // Autoplay leaves the bookmark at the start of the episode after the one that was watched.
+    if isBeforeHistory, title.episode(bookmark.episodeID)?.id != title.firstEpisode?.id { return 1 }
+    return rows.reduce(title.liking(by: bookmark, shelf)) { $0 ?? title.liking(by: $1, shelf) }
+  }
+
+  /// Whether it has a `liking` whatever its title says.
+  func isCertainViewing(_ one: Watched) -> Bool { isOld(one) && ViewingRule.isRealPart(one.bookmark, of: nil) }
+
+  /// Whether its rows in the history may be older than those that were read.
+  private func isOld(_ one: Watched) -> Bool { historyStartMilliseconds.map { one.atMilliseconds <= $0 } ?? false }
+
   /// Nil for a finished title, and for a special whose detour has not been read.
   func resumption(of one: Watched, in title: Title, _ shelf: Shelf, for viewer: Viewer) -> Resumption? {
     let detour = detours[one.videoID]
@@ -98,33 +170,59 @@ struct Taste: Equatable {
     return isGuess ? nil : resumption
   }
 
-  /// A bookmark in an episode that has moved also counts for its present series, unless that has a newer one.
-  private static func followingMovedEpisodes(_ watched: [Watched], _ shelf: Shelf) -> [Watched] {
-    var known: Set<String> = []
-    return watched.flatMap { one -> [Watched] in
-      let episodeID = one.bookmark.episodeID ?? one.videoID
-      guard !episodeID.isEmpty, let seriesID = shelf.series(of: episodeID), seriesID != one.videoID else {
-        return [one]
-      }
-      var moved = one
-      moved.videoID = seriesID
-      moved.bookmark.episodeID = episodeID
-      return [moved, one]
-    }.filter { known.insert($0.videoID).inserted }
+  // MARK: Combining
+
+  /// The indices, which are cheaper to move than the viewings.
+  private static func latestFirst(_ viewings: [Viewing]) -> [Int] {
+    let times = viewings.map(\.atMilliseconds)
+    return times.indices.sorted { times[$0] > times[$1] }
   }
 
-  private static func watched(_ bookmarks: [ViewingRow], history: [ViewingRow]) throws -> [Watched] {
-    let rowsByTitle = try Dictionary(grouping: history) { try $0.videoID }
-    let oldest = history.count < historyRows ? nil : try history.last?.atMilliseconds
-    var (all, known): ([Watched], Set<String>) = ([], [])
-    for row in bookmarks + history {
-      let id = try row.videoID
-      guard known.insert(id).inserted else { continue }
-      var one = Watched(videoID: id, bookmark: try row.bookmark, atMilliseconds: try row.atMilliseconds)
-      one.history = try rowsByTitle[id, default: []].map { try $0.bookmark }
-      if let oldest { one.isBeforeHistory = one.history.isEmpty && one.atMilliseconds <= oldest }
-      all.append(one)
+  private static func insert(_ one: Watched, into all: inout [Watched]) {
+    all.insert(one, at: all.firstIndex { $0.atMilliseconds < one.atMilliseconds } ?? all.count)
+  }
+
+  private mutating func replaceBookmarks(of videoIDs: [String], with current: [Viewing], _ shelf: Shelf) {
+    for id in videoIDs {
+      if let index = bookmarks.firstIndex(where: { $0.videoID == id }) { bookmarks.remove(at: index) }
     }
-    return all.sorted { $0.atMilliseconds > $1.atMilliseconds }
+    for viewing in current { Self.insert(Watched(viewing, shelf), into: &bookmarks) }
+  }
+
+  /// - Parameter latest: the newest rows of the history. They stand in for missing bookmarks.
+  private mutating func combineBookmarks(with latest: [Viewing], _ shelf: Shelf) {
+    history = Dictionary(grouping: latest, by: \.videoID).mapValues { $0.map(\.bookmark) }
+    historyStartMilliseconds = latest.count < Self.historyRows ? nil : latest.last?.atMilliseconds
+    var lacking = Set(history.keys)
+    for one in bookmarks {
+      if lacking.isEmpty { break }
+      lacking.remove(one.videoID)
+    }
+    watched = bookmarks
+    for viewing in latest where lacking.remove(viewing.videoID) != nil {
+      Self.insert(Watched(viewing, shelf), into: &watched)
+    }
+    followMovedEpisodes(shelf)
+  }
+
+  /// A bookmark in an episode that has moved also counts for its present series, unless that has a newer one.
+  private mutating func followMovedEpisodes(_ shelf: Shelf) {
+    let storedCount = watched.count
+    for index in watched.indices.reversed() {
+      var played = watched[index].number
+      if let id = watched[index].bookmark.episodeID { played = id.isEmpty ? nil : shelf.number(of: id) }
+      guard let number = played, let series = shelf.slots[number].series,
+        series != watched[index].number
+      else { continue }
+      var moved = watched[index]
+      moved.formerID = moved.videoID
+      moved.bookmark.episodeID = shelf.slots[number].id
+      moved.videoID = shelf.slots[series].id
+      moved.number = series
+      watched.insert(moved, at: index)
+    }
+    guard watched.count > storedCount else { return }
+    var known: Set<String> = []
+    watched = watched.filter { known.insert($0.videoID).inserted }
   }
 }

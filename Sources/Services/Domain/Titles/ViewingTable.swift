@@ -30,6 +30,29 @@ public struct ViewingRow {
   }
 }
 
+/// A bookmark with the time of its last report, or a row of the history with the time of its start.
+public struct Viewing: Equatable, Sendable {
+  public var videoID: String
+  public var bookmark: Bookmark
+  /// Since 1970.
+  public var atMilliseconds: Int64
+
+  /// For the rows of `ViewingTable.bookmarks` and `ViewingTable.history`. It is far cheaper than `ViewingRow` for many.
+  public static func all(in rows: Rows) throws(QueryFailure) -> [Viewing] {
+    let videoIDs = try rows.texts("video_id")
+    let episodeIDs = try rows.texts("episode_id")
+    let positions = try rows.integers("position_ms")
+    let completions = try rows.booleans("completed")
+    let times = try rows.integers("at")
+    return videoIDs.indices.map { row in
+      let bookmark = Bookmark(
+        episodeID: episodeIDs[row], positionMilliseconds: max(0, positions[row] ?? 0),
+        isCompleted: completions[row] ?? false)
+      return Viewing(videoID: videoIDs[row] ?? "", bookmark: bookmark, atMilliseconds: times[row] ?? 0)
+    }
+  }
+}
+
 public enum ViewingTable {
   /// Two years.
   private static let keeping = " USING TTL 63072000"
@@ -39,6 +62,8 @@ public enum ViewingTable {
   private static let insertViewing =
     "INSERT INTO marquee.viewing_history (profile_id, video_id, episode_id, progress_ms, completed, watched_at)"
     + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
+  private static let selectBookmarks =
+    "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks WHERE profile_id = ?"
   private static let selectHistory =
     "SELECT profile_id, video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
     + " FROM marquee.viewing_history"
@@ -71,16 +96,29 @@ public enum ViewingTable {
 
   /// With `videoID`, `bookmark` and `atMilliseconds`.
   public static func bookmarks(of profileID: UUID, limit: Int? = nil) -> TableRead<[ViewingRow]> {
-    rows(
-      "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks"
-        + " WHERE profile_id = ?", [.uuid(profileID)], limit: limit)
+    rows(selectBookmarks, [.uuid(profileID)], limit: limit)
   }
 
-  /// With `videoID`, `bookmark` and `writtenAtMicroseconds`.
-  static func datedBookmarks(of profileID: UUID) -> TableRead<[ViewingRow]> {
+  /// The same for some titles.
+  public static func bookmarks(of profileID: UUID, in videoIDs: [String]) -> TableRead<[ViewingRow]> {
+    rows(selectBookmarks + " AND video_id IN ?", [.uuid(profileID), .texts(list: videoIDs)], limit: nil)
+  }
+
+  /// The titles whose bookmarks are in a series or in one of its episodes.
+  fileprivate static func bookmarkedTitles(concerning series: Title, of profileID: UUID) -> TableRead<[String]> {
+    TableRead("SELECT video_id, episode_id FROM marquee.bookmarks WHERE profile_id = ?", [.uuid(profileID)]) {
+      rows throws(QueryFailure) in
+      let ids = series.episodeIDs
+      return zip(try rows.texts("video_id"), try rows.texts("episode_id")).compactMap { videoID, episodeID in
+        videoID == series.id || ids.contains(episodeID ?? videoID ?? "") ? videoID : nil
+      }
+    }
+  }
+
+  fileprivate static func datedBookmarks(of profileID: UUID, in videoIDs: [String]) -> TableRead<[ViewingRow]> {
     rows(
       "SELECT video_id, episode_id, position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
-        + " WHERE profile_id = ?", [.uuid(profileID)], limit: nil)
+        + " WHERE profile_id = ? AND video_id IN ?", [.uuid(profileID), .texts(list: videoIDs)], limit: nil)
   }
 
   /// With `videoID`, `bookmark`, `atMilliseconds` and `writtenAtMicroseconds`.
@@ -154,5 +192,14 @@ public enum ViewingTable {
       SimpleStatement("DELETE FROM marquee.bookmarks WHERE profile_id = ?", [.uuid(profileID)]),
       SimpleStatement("DELETE FROM marquee.viewing_history WHERE profile_id = ?", [.uuid(profileID)]),
     ]
+  }
+}
+
+extension AvailableSession {
+  /// A series' own bookmark, and those of other titles that are in its episodes. They have `videoID`, `bookmark` and
+  /// `writtenAtMicroseconds`.
+  func datedBookmarks(concerning series: Title, of profileID: UUID) async throws -> [ViewingRow] {
+    let videoIDs = try await read(ViewingTable.bookmarkedTitles(concerning: series, of: profileID))
+    return videoIDs.isEmpty ? [] : try await read(ViewingTable.datedBookmarks(of: profileID, in: videoIDs))
   }
 }
