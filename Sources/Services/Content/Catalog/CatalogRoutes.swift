@@ -93,11 +93,14 @@ extension CatalogService: Service {
           RouteField("language", .string, isRequired: false, "For example de. Default: the profile's language."),
           RouteField(
             "fields", .array(of: .oneOf(TitlePage.fieldNames)), isRequired: false, "The fields to return."),
+          RouteField(
+            "season", .string, isRequired: false,
+            "Return only this season's episodes: a number, or current for the season to open. Default: all."),
         ],
         answers: [
           (200, "The title."), Self.notModified,
           (403, "The profile is locked, or the title is not available in this country, on this plan or at this time."),
-          (404, "No such title, or this profile may not see it."),
+          (404, "No such title or season, or this profile may not see it."),
         ],
         result: .response(TitlePage.self)
       ) { request in WebResponse(tagged: try await self.page(request).utf8, for: request) },
@@ -116,8 +119,9 @@ extension CatalogService: Service {
     let language = try request.query.optional("language")?.text() ?? request.profile.language
     let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(TitlePage.fieldNames) }
     let page = try await pages.page(
-      request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), profileID: request.profile.id,
-      language: language)
+      for: TitlePageRequest(
+        id: request.parameters["video_id"] ?? "", viewer: shelf.viewer(of: request), profileID: request.profile.id,
+        language: language, season: SeasonChoice(request.query.optional("season")), fields: wanted))
     return .object(page.apiMembers.filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 

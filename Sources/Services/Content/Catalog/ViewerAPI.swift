@@ -144,6 +144,8 @@ struct TitlePage: APIObject {
   static var blank: Self { Self() }
   var title = Title.blank
   var episodes: [Episode] = []
+  var season: Int64?
+  var seasons: [Int64]?
   var isAvailable: Bool?
   var isOnMyList: Bool?
   var thumb: Thumb?
@@ -156,6 +158,9 @@ struct TitlePage: APIObject {
     field("title", &title.title, presence: .defaulted)
     title.listShown(&field)
     field("episodes", &episodes, presence: .defaulted)
+    field("season_number", &season, "The season of `episodes`, if the request has `season`.")
+    field(
+      "seasons", &seasons, "All seasons that the profile may see, if the request has `season`. Specials (0) are last.")
     field("is_available", &isAvailable, "Whether the title can be played yet.")
     field("is_on_my_list", &isOnMyList)
     field("thumb", &thumb)

@@ -120,6 +120,12 @@ public enum TitleTable {
     }
   }
 
+  public static func episodes(of id: String, season: Int64) -> TableRead<[Title.Episode]> {
+    TableRead("SELECT * FROM marquee.episodes WHERE series_id = ? AND season_number = ?", [.text(id), .int(season)]) {
+      rows throws(QueryFailure) in try rows.map(Title.Episode.init)
+    }
+  }
+
   /// What a series has under that episode's season and number.
   public static func episode(numberedAs episode: Title.Episode, of id: String) -> TableRead<Title.Episode?> {
     TableRead(
