@@ -18,7 +18,8 @@ function playButtons(id, begun) {
 
 /** `title` is all that the API has of it; `level` is the heading's. `actions` stay on one line; `aside` goes below them if it must. */
 export function billboard(title, {level, eyebrow, actions, aside, begun}) {
-  const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number).filter(Boolean)).size
+  const id = title.video_id, name = title.title ?? id
+  const seasons = title.seasons?.filter(Boolean).length ?? 0
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
   const backdrop = artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})

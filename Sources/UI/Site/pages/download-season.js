@@ -10,12 +10,11 @@ import {changes, requestPersistence} from "../offline/storage.js"
 
 /**
  * @param {import("./episodes.js").Series} series
- * @param {number} season
  * @param {AbortSignal} signal
  */
-export function seasonDownload({video_id, title: name, episodes}, season, signal) {
+export function seasonDownload({video_id, title: name, episodes}, signal) {
   // Unwatched episodes come first, in case the plan has no room for all.
-  const ids = episodes.filter(one => one.season_number === season && one.is_available)
+  const ids = episodes.filter(one => one.is_available)
     .sort((a, b) => Number(a.is_watched ?? 0) - Number(b.is_watched ?? 0)).map(one => one.episode_id)
   if (!canDownload || ids.length < 2) return null
   const started = async () => (await ownDownloads()).filter(one => ids.includes(one.key) && isStarted(one))

@@ -1,14 +1,14 @@
 // @ts-check
 // The part of the Downloads page that lists what the browser has deleted.
-import {askFor, path} from "../frame/api.js"
 import {leave} from "../frame/cards.js"
 import {h, iconButton, said} from "../frame/dom.js"
 import {orSay} from "../frame/problems.js"
 import {profileID} from "../frame/session.js"
-import {language, t} from "../frame/texts.js"
+import {t} from "../frame/texts.js"
 import {startDownload} from "../offline/queue.js"
 import {evicted, forgetEvicted, requestPersistence} from "../offline/storage.js"
 import {line, part} from "./account.js"
+import {titleDetails} from "./title-details.js"
 
 export async function evictedSection() {
   const own = (evicted() ?? []).filter(one => one.profile === profileID())
@@ -22,9 +22,7 @@ export async function evictedSection() {
 
 /** @param {string} key */
 async function row(key) {
-  /** @type {import("./episodes.js").Series} */
-  const {video_id, title, episodes = []} =
-    await askFor("GET", path`/titles/${key}`, {fields: "title,episodes", language})
+  const {video_id, title, episodes = []} = await titleDetails(key, {fields: "title,episodes"})
   const episode = episodes.find(one => one.episode_id === key)
   const name = episode?.title ?? title
   const dismiss = () => {

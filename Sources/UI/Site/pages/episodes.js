@@ -9,6 +9,7 @@ import {go, redraw} from "../frame/router.js"
 import {language, length, t} from "../frame/texts.js"
 import {downloadButton} from "./download-button.js"
 import {seasonDownload} from "./download-season.js"
+import {titleDetails} from "./title-details.js"
 
 /**
  * @typedef {object} Episode
@@ -24,9 +25,18 @@ import {seasonDownload} from "./download-season.js"
  * @property {boolean} is_available
  * @property {boolean} [is_watched]
  */
-/** @typedef {{video_id: string, title: string, episodes: Episode[], play_episode_id?: string}} Series */
+/**
+ * @typedef {object} Series With the episodes of one season.
+ * @property {string} video_id
+ * @property {string} title
+ * @property {Episode[]} episodes
+ * @property {number} season_number
+ * @property {number[]} seasons
+ * @property {string} [play_episode_id]
+ */
 
 const WIDTH = 320
+const SEASON_FIELDS = "title,episodes,season_number,seasons"
 /** @type {Intl.DateTimeFormatOptions} */
 const RELEASE_FORMAT = {weekday: "long", day: "numeric", month: "long", hour: "numeric", minute: "2-digit"}
 
@@ -40,14 +50,14 @@ export function episodeSection(series, signal) {
   // Back from an episode returns to its season.
   const remember = (/** @type {number} */ season) => history.replaceState({...history.state, season}, "")
   return h("section.part", h("h2", t("Episodes")),
-    bySeason(series, history.state?.season ?? seasonOf(series, series.play_episode_id), item, remember,
-      season => seasonDownload(series, season, signal)))
+    bySeason(series, item, remember, shown => seasonDownload(shown, signal)))
 }
 
 /** @param {string} seriesID @param {string} playingID */
 export async function showEpisodes(seriesID, playingID) {
-  /** @type {Series} */
-  const series = await askFor("GET", path`/titles/${seriesID}`, {fields: "episodes"})
+  // The episode that is playing may have been withdrawn.
+  const series = await titleDetails(playingID, {fields: SEASON_FIELDS})
+    .catch(() => titleDetails(seriesID, {fields: SEASON_FIELDS}))
   /** Back must leave the player, however many episodes were chosen. @param {Episode} one */
   const item = one => h("li", {
     onclick(/** @type {Event} */ event) {
@@ -57,37 +67,49 @@ export async function showEpisodes(seriesID, playingID) {
       else if (one.is_available) go(watchPath(series.video_id, one.episode_id), {replace: true})
     },
   }, line(series, one, playingID))
-  const sheet = dialog("episode-sheet", t("Episodes"), bySeason(series, seasonOf(series, playingID), item, () => {}))
+  const sheet = dialog("episode-sheet", t("Episodes"), bySeason(series, item, () => {}))
   sheet.querySelector("[aria-current]")?.focus()
 }
 
-/** @param {Series} series @param {string | undefined} id */
-const seasonOf = (series, id) => series.episodes.find(one => one.episode_id === id)?.season_number
-
 /**
- * @param {Series} series @param {number | undefined} wanted The season to open.
- * @param {(episode: Episode) => HTMLElement} item @param {(season: number) => void} onChoice
- * @param {(season: number) => HTMLElement | null} [actionsOf] What to show above the list.
+ * @param {Series} series @param {(episode: Episode) => HTMLElement} item @param {(season: number) => void} onChoice
+ * @param {(shown: Series) => HTMLElement | null} [actionsOf] What to show above the list.
  */
-function bySeason({episodes}, wanted, item, onChoice, actionsOf) {
-  const numbers = [...new Set(episodes.map(one => one.season_number))]
-  const seasons = [...numbers.filter(Boolean), ...numbers.filter(season => !season)]
-  const first = seasons.find(season => season === wanted) ?? seasons[0]
+function bySeason(series, item, onChoice, actionsOf) {
+  const {seasons = []} = series
   const list = h("ol.episodes")
   const actions = h("div")
-  /** @param {number} season */
-  function show(season) {
-    fill(actions, actionsOf?.(season))
+  let shown = series
+  let wanted = series.season_number
+  function draw() {
+    fill(actions, actionsOf?.(shown))
     actions.hidden = !actions.firstChild
-    return [actions, fill(list, episodes.filter(one => one.season_number === season).map(item))]
+    return [actions, fill(list, shown.episodes.map(item))]
   }
   /** @param {number} season */
-  function choose(season) {
-    onChoice(season)
-    show(season)
+  async function choose(season) {
+    wanted = season
+    list.setAttribute("aria-busy", "true")
+    try {
+      const found = await titleDetails(series.video_id, {season, fields: SEASON_FIELDS})
+      if (season !== wanted || !list.isConnected) return
+      shown = found
+      onChoice(shown.season_number)
+      draw()
+    } finally {
+      if (season === wanted) settle()
+    }
+  }
+  /** After a failure, the pressed button is again that of the list. */
+  function settle() {
+    list.removeAttribute("aria-busy")
+    picker.querySelectorAll("button").forEach((button, index) =>
+      button.setAttribute("aria-pressed", String(seasons[index] === shown.season_number)))
   }
   const options = seasons.map(season => [season, season ? t("Season {0}", season) : t("Specials")])
-  return [seasons.length > 1 && choices(t("Season"), options, first, choose), show(first)]
+  /** @type {HTMLElement} */
+  const picker = choices(t("Season"), options, series.season_number, orSay(choose))
+  return [seasons.length > 1 && picker, draw()]
 }
 
 /** @param {Series} series @param {Episode} one @param {string | undefined} currentID */

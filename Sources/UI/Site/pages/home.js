@@ -4,6 +4,7 @@ import {h, icon, iconButton, said} from "../frame/dom.js"
 import {orSay, state} from "../frame/problems.js"
 import {genre, t} from "../frame/texts.js"
 import {billboard, listButton} from "./billboard.js"
+import {titleDetails} from "./title-details.js"
 
 export async function home() {
   const {rows, billboard: chosen, next_cursor} = await askFor("GET", "/home")
@@ -17,14 +18,13 @@ export async function home() {
 
 /** The editors' choice, or else the first title that can be played and is not begun. */
 async function feature(rows, chosen) {
-  const details = id => askFor("GET", path`/titles/${id}`)
   const all = rows.flatMap(from => from.videos.map(video => ({video, from})))
   const begun = rows.find(one => one.id === "continue_watching")?.videos ?? []
   const progress = id => begun.find(video => video.id === id)
   const playable = all.filter(({video}) => video.is_available)
   const {video, from} = playable.find(one => !progress(one.video.id)) ?? playable[0] ?? all[0]
-  const featured = chosen && await details(chosen.video_id).catch(() => null)
-  const title = featured ?? await details(video.id).catch(() => ({...video, video_id: video.id}))
+  const featured = chosen && await titleDetails(chosen.video_id).catch(() => null)
+  const title = featured ?? await titleDetails(video.id).catch(() => ({...video, video_id: video.id}))
   const more = h("a.button.more", {href: path`/title/${title.video_id}`, "aria-label": t("More info")},
     icon("info"), h("span", t("More info")))
   const eyebrow = featured ? said(chosen.label) : rowName(from)

@@ -8,10 +8,13 @@ import {showTrailer} from "../player/trailer.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
 import {downloadButton} from "./download-button.js"
 import {episodeSection} from "./episodes.js"
+import {titleDetails} from "./title-details.js"
 
 export async function title({id, signal}) {
   const [found, similar, begun] = await Promise.all([
-    askFor("GET", path`/titles/${id}`, {language}), askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})), begunTitles(),
+    titleDetails(id, {season: history.state?.season}),
+    askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})),
+    begunTitles(),
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
   const download = found.is_available && !found.episodes?.length && downloadButton({video_id: id, name: found.title ?? id}, signal)
