@@ -115,6 +115,10 @@ def test_two_countries_share_the_manuals_nginx_cache(directory):
             wait_until(is_warm, 30, "all pages come from nginx's cache")
             german = request("GET", f"{SITE}/", headers={"X-Forwarded-For": BRITISH[0], "Accept-Language": "de"})[2]
             assert b'lang="de"' in german and 'lang="en"' in visit(f"{SITE}/", BRITISH)[2]
+            for coding in ("gzip", "identity", "gzip"):
+                asked = {"X-Forwarded-For": BRITISH[0], "Accept-Encoding": coding}
+                headers = request("GET", f"{SITE}/", headers=asked)[1]
+                assert headers.get("Content-Encoding", "identity") == coding
             bed.cluster.marquee("licence", "take-down", "alder", "--why", "A claim")
             wait_until(lambda: "alder" not in visit(f"{SITE}/", BRITISH)[2], 30, "the title leaves the cache")
 

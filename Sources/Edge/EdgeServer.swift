@@ -212,6 +212,7 @@ public final class EdgeServer {
       var lines = MetricLines()
       if let figures = self.process() { lines.process(figures) }
       lines.gauges(self.gauges(loops) + self.cache.health.gauges(with: loops.served))
+      lines.turns(self.world)
       lines.backgroundJobs(self.world.jobs)
       lines.requests(loops.map(\.requests))
       return WebResponse(200, contentType: "text/plain; version=0.0.4; charset=utf-8", bytes: Array(lines.text.utf8))

@@ -86,6 +86,7 @@ struct Module {
         $0.billing == nil ? DisabledBilling(host: $0.host, withholdsPlans: $0.host.settings.withholdsPlans) : nil
       },
       Module(IdempotencyService.self) { IdempotencyService(host: $0.host) },
+      Module(CompressionService.self) { _ in CompressionService() },
       Module(FilterService.self) { $0.filters },
       Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },
       Module(JobService.self) { JobService(host: $0.host) },

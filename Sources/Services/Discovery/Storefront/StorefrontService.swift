@@ -165,6 +165,7 @@ public final class StorefrontService: Service {
       let parts = [
         self.visitor(request).country ?? "unknown", self.brand.translator(for: request.head).language,
         self.isOpen ? "on" : "off", WebResponse.digest(Array(self.edges(request.host).joined(separator: " ").utf8)),
+        request.head.acceptsGzip ? "gzip" : "identity",
       ]
       var response = WebResponse(204)
       response.head.add("Page-Variant", parts.joined(separator: "."))
