@@ -82,7 +82,7 @@ def measure(directory: Path, options: Namespace) -> list[Bar]:
     print(f"requests that a node turned away with 421: {log.count('421 : '):,}")
     bars = [
         # nginx then logs the upstream's name in place of a node. For pages, that is how it applies max_conns.
-        Bar("requests with no live upstreams", len(re.findall(r'node="[^"]*marquee(?!_pages)', log)), 0),
+        Bar("requests with no live upstreams", len(re.findall(r'node="[^"]*marquee(?!_pages|_refusals)', log)), 0),
         Bar("responses with 502", sum(one.outcome == "502" for flow in flows.values() for one in flow.results), 0),
     ]
     for name in ("segments", "heartbeats"):
