@@ -170,7 +170,8 @@ let modules: [Module] = [
   Module("Sources/Services/Domain/Viewers", imports: ["Base", "Sessions", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Titles",
-    imports: ["Base", "Codec", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"]),
+    imports: ["Base", "Codec", "HTTP", "Media", "Sessions", "Viewers", "Web", "World"],
+    system: ["Synchronization"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "CLocale", "Crypto", "World"], system: ["Glibc"],
     tests: ["TestWorld"]),
@@ -344,7 +345,8 @@ let modules: [Module] = [
   Module(
     "Cluster/Simulation/Simulator",
     imports: [
-      "Access", "Archive", "Backup", "Base", "Billing", "Branding", "Checkers", "Client", "Codec", "Coordinator",
+      "Access", "Archive", "Backup", "Base", "Billing", "Branding", "Catalog", "Checkers", "Client", "Codec",
+      "Coordinator",
       "Crypto", "Data", "Emails", "Encoding", "Frames", "Gossip", "HTTP", "Media", "Node", "Payments", "Peers",
       "Platform", "Playback", "Query", "Repair", "Ring", "ServicesSchema", "Sessions", "Shots", "Storage", "TestStore",
       "TestStripe", "TestWorld", "Viewers", "Web", "Workloads", "World",

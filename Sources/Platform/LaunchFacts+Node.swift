@@ -7,6 +7,7 @@ import Launch
 import Titles
 import Viewers
 import Web
+import World
 
 extension LaunchFacts {
   init(host: any ServiceHost, seller: (any PlanSeller)?, backups: BackupService?, shelf: Shelf) async throws {
@@ -21,9 +22,11 @@ extension LaunchFacts {
     mailURL = host.settings[EmailSettings.self].url
     publicOrigin = host.settings[ProxySettings.self].publicOrigin
     backup = host.isStoreExternal ? .external : Self.state(of: await backups?.status())
-    hasPlayableTitle = shelf.slots.indices.contains { number in
-      shelf.slots[number].isListed && shelf.isAvailable(number)
-        && shelf.decision(on: shelf.slots[number].id, for: nil).isReleased
+    hasPlayableTitle = try await shelf.read(on: host.world.workers) { slots in
+      slots.indices.contains { number in
+        slots[number].isListed && slots.isAvailable(number, at: slots.nowMilliseconds)
+          && slots.decision(on: slots[number], for: nil, at: slots.nowMilliseconds).isReleased
+      }
     }
   }
 

@@ -71,7 +71,7 @@ extension CatalogService: Service {
         query: [Profile.field] + SearchQuery.fields,
         answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
         result: .response(SearchPage.self)
-      ) { request in WebResponse(tagged: try self.search(request), for: request) },
+      ) { request in WebResponse(tagged: try await self.search(request), for: request) },
       Route(
         .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "suggestions",
@@ -79,11 +79,7 @@ extension CatalogService: Service {
         query: [Profile.field, RouteField("q", .string)],
         answers: [(200, "Matching title names, without duplicates.")] + Profile.refusals,
         result: .response(Suggestions.self)
-      ) { request in
-        let found = try self.index.search.index.suggestions(
-          for: request.query["q"].text(), filter: self.filter(for: request))
-        return WebResponse(Suggestions(suggestions: found))
-      },
+      ) { request in WebResponse(Suggestions(suggestions: try await self.suggestions(request))) },
       Route(
         .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "title",
