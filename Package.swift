@@ -238,6 +238,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Home",
     imports: ["Base", "Branding", "Codec", "HTTP", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
+    system: ["Synchronization"],
     tests: ["Access", "Catalog", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",

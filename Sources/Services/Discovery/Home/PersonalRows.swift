@@ -182,7 +182,7 @@ struct RowMaker {
   private func alike(_ title: Title) -> [Int] {
     let byPeople = title.cast.prefix(3).flatMap { shelf.titles(with: $0).prefix(Row.maxTitles) }
     let byGenres = title.genres.prefix(3).flatMap { genre in common.row(of: genre).picks.map { Int($0.number) } }
-    let all = byPeople.sorted { shelf.slots[$0].id < shelf.slots[$1].id } + byGenres
+    let all = byPeople.map { (id: shelf.slots[$0].id, number: $0) }.sorted { $0.id < $1.id }.map(\.number) + byGenres
     let shared = all.reduce(into: [Int: Int]()) { $0[$1, default: 0] += 1 }
     return all.map { ($0, shared[$0] ?? 0) }.sorted { $0.1 > $1.1 }.map(\.0)
   }
