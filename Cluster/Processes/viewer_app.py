@@ -99,6 +99,8 @@ class ViewerApp:
         assert title.artwork["poster"]
         assert api.poster("film").startswith(b"\xff\xd8")
         assert api.artwork("film", "poster", width=320).startswith(b"\xff\xd8")
+        version = title.artwork["poster"].rsplit("/", 1)[1]
+        assert api.versioned_artwork("film", "poster", version).startswith(b"\xff\xd8")
         api.title_preview(**self.film)
         assert api.trailer(**self.film).manifests.hls
         assert api.public_trailer("film").manifests.hls

@@ -124,6 +124,7 @@ final class Assembly {
     world = host.world
     session = host.availableSession
     shelf = Shelf(clock: world.clock, country: outside.country)
+    shelf.imageStamps.isEnabled = { host.featureLevel.allows(.imageVersions) }
     brand = Brand(session: session.acting(for: .service("brand")))
     bearerTokens = BearerTokens(host.secrets)
     directory = HostDirectory(host)
@@ -247,7 +248,7 @@ final class Assembly {
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, shelf: shelf, converter: converter, world: world,
-    drawnPoster: catalog.drawnPoster)
+    releasedTitle: catalog.releasedTitle, checkTakeDown: takeDowns.check)
 
   // MARK: Discovery
 

@@ -4,6 +4,7 @@
 public enum FeatureGate: String, CaseIterable, Sendable {
   case stripeDifferences, refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
   case cachedTitleFacts, watchersInAccounts
+  case imageVersions
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -14,6 +15,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .adoptedBackups: (6, "The adoption of a backup target by a restored cluster")
     case .keptRevocations: (6, "Undoing revocations in a restore")
     case .episodeLicensors: (6, "Viewing sums for each episode")
+    case .imageVersions: (6, "Image URLs that name a version")
     case .cachedTitleFacts: (6, "Starts that take a title's rights and encode from memory")
     case .watchersInAccounts: (6, "Heartbeats that need no read")
     }

@@ -145,9 +145,12 @@ final class SimulatedEditor {
   private func encode(_ id: String) throws {
     let name = "\(id)-\(client.requestCount)"
     let holders = client.site.cluster.hosts.compactMap { $0.node?.metadata.snapshot.localHostID }.map { "'\($0)'" }
+    let stamp = client.now * 1000
     let results = client.site.execute([
       "INSERT INTO marquee.artwork (video_id, variant, origin, tag, image)"
-        + " VALUES ('\(id)', 'poster-640.jpeg', 'frame', '\"1\"', textAsBlob('\(id)'))",
+        + " VALUES ('\(id)', 'poster-640.jpeg', 'frame', '\"1\"', textAsBlob('\(id)')) USING TIMESTAMP \(stamp)",
+      "UPDATE marquee.artwork_stamps USING TIMESTAMP \(stamp) SET written_at['poster frame'] = \(stamp)"
+        + " WHERE video_id = '\(id)'",
       "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, trick_play_path, duration_ms, holders)"
         + " VALUES ('\(id)', '\(name)', '\(name)', '\(name)', 100000, {\(holders.joined(separator: ", "))})",
     ])

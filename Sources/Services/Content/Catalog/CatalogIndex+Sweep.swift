@@ -34,6 +34,9 @@ extension CatalogIndex {
     if sharesScans { try await replayChanges(since: oldestSharedPage) }
     try await sweepLicences()
     try await sweepEncodes()
+    try await scan(ImageStampRow.all) { page in
+      for (id, row) in page where followed?.contains(id) != true { shelf.imageStamps.set(row, of: id) }
+    }
     try await sweepTitles()
     try await search.commit()
     shelf.isWhole = true

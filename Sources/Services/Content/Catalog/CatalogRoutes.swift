@@ -103,13 +103,9 @@ extension CatalogService: Service {
     ]
   }
 
-  /// An SVG of the title's name, year and genre.
+  /// The title, or an episode's series.
   /// - Throws: 404 for a title or an episode that nobody may watch.
-  public func drawnPoster(of id: String) async throws -> WebResponse {
-    let title = try await facts.pictured(id)
-    let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
-    return WebResponse(200, contentType: "image/svg+xml", bytes: [UInt8](poster.svg.utf8))
-  }
+  public func releasedTitle(holding id: String) async throws -> Title { try await facts.pictured(id) }
 
   private func page(_ request: WebRequest) async throws -> JSON {
     let language = try request.query.optional("language")?.text() ?? request.profile.language

@@ -15,7 +15,7 @@ import World
 public final class CatalogService: TitleSource {
   /// What the shelf is made of. Whoever writes to these, besides `principal`, is to be told to `touched`.
   public static let watchedTables =
-    TitleTable.tables + [CatalogStore.publications, EncodeTable.table, LicenceTable.table]
+    TitleTable.tables + [CatalogStore.publications, EncodeTable.table, LicenceTable.table, ImageStamps.table]
   public static let principal = "catalog"
   public static var tables: [ServiceTable] {
     let titles = TitleTable.tables + [CatalogStore.publications] + TitleVersions.tables
@@ -180,6 +180,7 @@ public final class CatalogService: TitleSource {
       add(#","local_title":"#, .string(local))
     }
     writer.append(card.facts)
+    add(#","poster":"#, .string(shelf.posterURL(of: card.title)))
     add(#","is_available":"#, .bool(audience.isPlayable(number)))
     if let episode = hit.episodeID.flatMap(card.title.episode) {
       let isAvailable = shelf.decision(on: episode.id, for: audience.viewer).isPlayable

@@ -62,7 +62,7 @@ struct TitlePages {
     let text = title.text(in: request.language)
     page.title.title = text.title
     page.title.synopsis = text.synopsis
-    page.title.artwork["poster"] = title.poster
+    page.title.artwork["poster"] = shelf.posterURL(of: title)
     page.title.rating = title.ratings[viewer.region] ?? title.rating
     return page
   }

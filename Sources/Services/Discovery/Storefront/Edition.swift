@@ -30,7 +30,7 @@ final class Edition {
     var versions: [Int64]
     var priceCountry: String?
     var offers: PlanOffers?
-    /// Artwork has no version, so it is looked up again each minute.
+    /// Artwork has no version before feature level 6, so it is looked up again each minute.
     var minute: Int64
   }
 
@@ -75,7 +75,7 @@ final class Edition {
     prices = PriceList(sources.offers, in: sources.priceCountry, t)
     billboard = showcase.billboard
     rows = showcase.rows.map { row in
-      let views = row.titles.compactMap { shelf.slots[$0].card }.map { TitleView($0.title, t) }
+      let views = row.titles.compactMap { shelf.slots[$0].card }.map { TitleView($0.title, t, on: shelf) }
       return Row(heading: Self.text(of: row.heading, t), cards: views.map { Card(view: $0, markup: $0.card) })
     }
     var known: Set<String> = []

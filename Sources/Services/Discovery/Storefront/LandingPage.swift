@@ -53,7 +53,7 @@ struct LandingPage {
   private var wall: [Markup] {
     guard !edition.cards.isEmpty else { return [] }
     return (0..<Self.wallPosters).map { index in
-      let poster = edition.cards[index % edition.cards.count].view.image("poster", width: 320)
+      let poster = edition.cards[index % edition.cards.count].view.image(.poster, width: 320)
       return #"<span class="art"><img alt="" loading="lazy" src="\#(poster)"></span>"#
     }
   }

@@ -171,7 +171,7 @@ final class PublicPages {
     var title = whole
     let viewers = edition.visitor.viewers
     title.episodes.removeAll { episode in !viewers.contains { shelf.decision(on: episode.id, for: $0).isPlayable } }
-    var view = TitleView(title, edition.t)
+    var view = TitleView(title, edition.t, on: shelf)
     let ids = shelf.picturedIDs(of: whole.id)
     view.hasBackdrop = await sources.hasBackdrop(ids) ?? false
     if !view.hasBackdrop { view.hasPoster = await sources.hasPoster(ids) ?? false }

@@ -101,7 +101,7 @@ struct TitlePage {
     let episodeCount = title.isSeries ? Int64(title.episodes.count) : nil
     return JSON.present([
       "@type": .string(title.isSeries ? "TVSeries" : "Movie"), "description": view.synopsis.map(JSON.string),
-      "image": .string(site.origin + view.image("poster", width: 640)),
+      "image": .string(site.origin + view.image(.poster, width: 640)),
       "dateCreated": title.year.map { JSON.string("\($0)") }, "genre": title.genres.apiJSON,
       "contentRating": view.rating(in: edition.visitor.country).map(JSON.string),
       "duration": duration.map { JSON.string("PT\($0 / 1000)S") }, "numberOfEpisodes": episodeCount.map(JSON.integer),

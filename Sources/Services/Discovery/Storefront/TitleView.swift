@@ -10,11 +10,13 @@ struct TitleView {
   let t: Translator
   let name: String
   let synopsis: String?
+  private let images: TitleImages
   var hasBackdrop = false
   /// Not a generated one. It is looked up only for a title without a backdrop.
   var hasPoster = false
 
-  init(_ title: Title, _ t: Translator) {
+  init(_ title: Title, _ t: Translator, on shelf: Shelf) {
+    images = shelf.images(of: title.id)
     self.title = title
     self.t = t
     let text = title.text(in: t.language)
@@ -25,19 +27,17 @@ struct TitleView {
   static func path(of id: String) -> String { "/title/" + id.percentEncoded }
   var path: String { Self.path(of: title.id) }
 
-  func image(_ kind: String, width: Int) -> String {
-    "/api/v1/titles/\(title.id.percentEncoded)/artwork/\(kind)?width=\(width)"
-  }
+  func image(_ kind: ArtworkKind, width: Int) -> String { "\(images.url(of: kind))?width=\(width)" }
 
   /// For link previews, which do not show the SVG of a generated poster.
   var previewImage: String? { hasBackdrop || hasPoster ? largestImage : nil }
 
-  private var largestImage: String { hasBackdrop ? image("backdrop", width: 1280) : image("poster", width: 640) }
+  private var largestImage: String { hasBackdrop ? image(.backdrop, width: 1280) : image(.poster, width: 640) }
 
   var card: Markup {
     """
     <li class="card"><a href="\(path)"><span class="art"><img alt="" loading="lazy" \
-    src="\(image("poster", width: 320))"></span><span class="name"><bdi>\(name)</bdi></span></a></li>
+    src="\(image(.poster, width: 320))"></span><span class="name"><bdi>\(name)</bdi></span></a></li>
     """
   }
 
@@ -46,7 +46,7 @@ struct TitleView {
     let kind = hasBackdrop ? "backdrop" : "poster"
     return """
       <section class="billboard"><div class="backdrop"><img alt="" data-kind="\(kind)" src="\(largestImage)"></div>\
-      <div class="cover art"><img alt="" src="\(image("poster", width: 640))"></div>\
+      <div class="cover art"><img alt="" src="\(image(.poster, width: 640))"></div>\
       <div class="words">\(words)</div></section>
       """
   }

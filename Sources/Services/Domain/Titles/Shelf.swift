@@ -29,6 +29,7 @@ public final class Shelf {
   let visibilities = VisibilityCache()
   /// Whether all that the store has was looked at since the node began.
   public var isWhole = false
+  public let imageStamps = ImageStamps()
   /// By region, and `Chart.world`.
   public var charts: [String: Chart] = [:] { didSet { chartsEpoch += 1 } }
   public private(set) var chartsEpoch = 0

@@ -96,9 +96,6 @@ public struct Title: Hashable, Sendable {
   /// The cast, then the directors who are not in it.
   public var people: [String] { cast + directors.filter { !cast.contains($0) } }
 
-  /// Its address: the editors', or the one at which nodes have a poster for every title.
-  public var poster: String { artwork["poster"] ?? "/api/v1/titles/\(id.percentEncoded)/poster" }
-
   public func isLive(atMilliseconds now: Int64) -> Bool {
     state == .live && (liveFromMilliseconds ?? .min) <= now && deletedAtMilliseconds == nil
   }

@@ -22,14 +22,15 @@ export function billboard(title, {level, eyebrow, actions, aside, begun}) {
   const seasons = title.seasons?.filter(Boolean).length ?? 0
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
-  const backdrop = artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})
+  const options = {isEager: true, posterURL: title.artwork?.poster}
+  const backdrop = artwork(id, ["backdrop", "poster"], innerWidth, options)
   backdrop.addEventListener("load", () => backdrop.parentElement.dataset.kind = backdrop.dataset.kind)
-  const logo = artwork(id, ["logo"], 480, {isEager: true})
+  const logo = artwork(id, ["logo"], 480, options)
   logo.classList.add("title-logo")
   logo.addEventListener("error", () => logo.remove())
   return h("section.billboard",
     h(".backdrop", backdrop),
-    h(".cover.art", artwork(id, ["poster"], 400, {isEager: true})),
+    h(".cover.art", artwork(id, ["poster"], 400, options)),
     h(".words", eyebrow && h("p.eyebrow", eyebrow), logo, h(level + (name.length > 28 ? ".long" : ""), said(name)),
       h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).map(genre).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
         title.maturity_rating && h("span.rating", title.maturity_rating)),

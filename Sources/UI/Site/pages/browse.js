@@ -85,9 +85,10 @@ function grid(found, wish, set) {
 /** A series that was found by an episode's name shows that episode, and plays it. */
 function hitCard(hit) {
   const {video_id: id, matched_episode: found} = hit
-  if (!found) return card({...hit, id}, {words: marked(hit)})
+  if (!found) return card({...hit, id, artwork: hit.poster}, {words: marked(hit)})
   const {is_available} = found, title = hit.local_title ?? hit.title
-  return card({id, title, is_available, episode: `S${found.season_number}:E${found.episode_number} · ${title}`},
+  return card({id, title, is_available, artwork: hit.poster,
+    episode: `S${found.season_number}:E${found.episode_number} · ${title}`},
     {words: said(found.title), href: is_available && watchPath(id, found.episode_id)})
 }
 

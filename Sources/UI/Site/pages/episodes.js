@@ -133,7 +133,7 @@ function line(series, one, currentID) {
 
 /** Its own, or else the series'. @param {Series} series @param {Episode} one */
 function picture(series, {thumbnail}) {
-  const shared = () => artwork(series.video_id, ["thumbnail", "poster"], WIDTH)
+  const shared = () => artwork(series.video_id, ["thumbnail", "poster"], WIDTH, {posterURL: series.artwork?.poster})
   if (!thumbnail?.startsWith("/api/")) return shared()
   const image = h("img", {
     alt: "", loading: "lazy", decoding: "async",

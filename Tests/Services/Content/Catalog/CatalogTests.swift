@@ -287,10 +287,8 @@ import World
     try bed.update()
     let path = try #require(try bed.get("/titles").json?["titles"]?[0]?["poster"]?.string)
     #expect(path == "/api/v1/titles/a/poster")
-    let poster = try bed.site.loop.run { try await bed.service.drawnPoster(of: "a") }
-    guard case .bytes(let svg)? = poster.parts.first else { throw NeverEnded() }
-    #expect(svg.contains("Tom &amp;".utf8) && !svg.contains("<Jerry".utf8))
-    #expect(throws: Shelf.noTitle) { try bed.site.loop.run { try await bed.service.drawnPoster(of: "b") } }
+    #expect(try bed.site.loop.run { try await bed.service.releasedTitle(holding: "a") }.title == "Tom & <Jerry>")
+    #expect(throws: Shelf.noTitle) { try bed.site.loop.run { try await bed.service.releasedTitle(holding: "b") } }
   }
 
   @Test(arguments: [
