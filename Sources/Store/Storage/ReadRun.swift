@@ -400,7 +400,11 @@ struct ReadRun {
 
   /// Whether a reader sees the row. One that cannot be decoded counts: whoever decodes it will say so.
   private mutating func isLive(_ value: [UInt8]) -> Bool {
-    if EntryCodec.isPlainlyLive(value) { return true }
+    let liveUntil = EntryCodec.liveUntil(value)
+    if command.nowInSeconds < liveUntil {
+      if liveUntil != .max { isTimeless = false }
+      return true
+    }
     guard let row = try? EntryCodec.decodeRow(value) else { return true }
     if row.expires { isTimeless = false }
     return row.isLive(nowInSeconds: command.nowInSeconds)

@@ -31,6 +31,7 @@ public final class CatalogService: TitleSource {
   let edits: CatalogEdits
   let shelf: Shelf
   let world: World
+  private let marks: MarkLookup
   private var genres: GenreLanguages
 
   /// - Parameters:
@@ -51,6 +52,7 @@ public final class CatalogService: TitleSource {
     edits = CatalogEdits(store: store, index: index, version: version, world: world)
     self.shelf = shelf
     self.world = world
+    marks = MarkLookup(session: session)
     genres = GenreLanguages(brand: brand)
   }
 
@@ -111,7 +113,7 @@ public final class CatalogService: TitleSource {
 
   var pages: TitlePages {
     let positions = EpisodePositions(session: store.session, shelf: shelf, spawner: world.spawner)
-    return TitlePages(facts: facts, positions: positions, session: store.session, shelf: shelf)
+    return TitlePages(facts: facts, positions: positions, marks: marks, session: store.session, shelf: shelf)
   }
 
   // MARK: Searching

@@ -15,8 +15,8 @@ struct Visitor {
   var viewer: Viewer
   var language: String?
   var taste = Taste()
-  /// The profile's epoch when all of its taste was last read, and until when that is believed.
-  var known: (epoch: Int64, until: Instant)?
+  /// The profile's epoch when its taste was last read or updated, and until when that is believed.
+  var known: (epoch: ProfileEpoch, until: Instant)?
   var personal = PersonalRows()
   /// What those rows were made of besides the above, and when; nil where they are to be made.
   var made: (recommender: Int64?, rankings: Int, at: Instant)?
@@ -148,12 +148,19 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     let session = session.acting(for: .user(profile.userID))
     // A catalogue that is still loading may lack a series that the profile has begun.
     let hasAllTitles = shelf.isWhole
+    var until = Instant.never
     let isWhole = await OutagePolicy.acceptingOneReplica {
-      guard await visitor.taste.read(profile.id, session, shelf) else { return false }
+      if let known = visitor.known, world.clock.now < known.until,
+        await visitor.taste.update(profile, since: known.epoch, session, shelf)
+      {
+        until = known.until
+      } else if await !visitor.taste.read(profile.id, session, shelf) {
+        return false
+      }
       return await visitor.taste.readDetours(profile.id, session, shelf, spawner: world.spawner)
     }
     let age = isWhole.hadQuorum && hasAllTitles ? Self.maxTasteAge : Self.maxUnsureAge
-    visitor.known = isWhole.value ? (profile.epoch, world.clock.now + age) : nil
+    visitor.known = isWhole.value ? (profile.epoch, min(until, world.clock.now + age)) : nil
     if visitor.taste != before { visitor.made = nil }
   }
 

@@ -57,6 +57,8 @@ public struct EpisodePositions {
     + " WRITETIME(is_watched) AS marked_at FROM marquee.episode_positions WHERE profile_id = ?"
   private static let delete = "DELETE FROM marquee.episode_positions WHERE profile_id = ?"
   private static let concurrentWrites = 64
+  /// More episodes than these are read with the whole series.
+  private static let maxKeys = 100
 
   private let session: AvailableSession
   private let shelf: Shelf
@@ -70,12 +72,21 @@ public struct EpisodePositions {
 
   // MARK: Reading
 
-  /// - Parameter bookmark: the result of `ViewingTable.bookmark`.
-  public func progress(in series: Title, of profileID: UUID, bookmark: ViewingRow?) async throws -> SeriesProgress {
+  /// - Parameters:
+  ///   - bookmark: the result of `ViewingTable.bookmark`.
+  ///   - episodeIDs: those whose entries the caller looks at, apart from what `ViewingOrder` needs; nil for all.
+  public func progress(in series: Title, of profileID: UUID, bookmark: ViewingRow?, only episodeIDs: [String]? = nil)
+    async throws -> SeriesProgress
+  {
+    // From a special, a series continues at the latest of all regular episodes.
+    var keys: [String]?
+    if let episodeIDs, episodeIDs.count <= Self.maxKeys, let last = try bookmark?.bookmark, !series.isInSpecial(last) {
+      keys = episodeIDs + [Self.searchMark, last.episodeID ?? Self.searchMark]
+    }
     let latest = beginReadingLatestViewings(of: profileID)
     var progress = SeriesProgress()
     let found = try await OutagePolicy.acceptingOneReplica {
-      try await gather(series, profileID, bookmark: bookmark, into: &progress)
+      try await gather(series, profileID, bookmark: bookmark, keys: keys, into: &progress)
     }
     // The copy ends the searching, so what one replica lacks would never be found.
     if found.hadQuorum, let findings = found.value { try await copy(findings, progress, of: series, profileID) }
@@ -110,15 +121,16 @@ public struct EpisodePositions {
   }
 
   /// - Returns: nil if the profile's other rows were not searched.
-  private func gather(_ series: Title, _ profileID: UUID, bookmark: ViewingRow?, into progress: inout SeriesProgress)
-    async throws -> Findings?
-  {
-    var stored = try await self.stored(under: series.id, profileID)
+  private func gather(
+    _ series: Title, _ profileID: UUID, bookmark: ViewingRow?, keys: [String]?, into progress: inout SeriesProgress
+  ) async throws -> Findings? {
+    var stored = try await self.stored(under: series.id, profileID, only: keys)
     let mark = stored.entries.removeValue(forKey: Self.searchMark)
     progress = stored
     let writtenAt = try bookmark?.writtenAtMicroseconds ?? 0
     try add(bookmark, of: series, to: &progress)
     guard mark?.resumeMilliseconds != series.episodesDigest else { return nil }
+    if keys != nil { return try await gather(series, profileID, bookmark: bookmark, keys: nil, into: &progress) }
     let all: [EpisodePosition]
     let moved: MovedEpisodes
     do {
@@ -241,7 +253,7 @@ public struct EpisodePositions {
   }
 
   private func search(for series: Title, _ profileID: UUID) async throws -> ([EpisodePosition], MovedEpisodes) {
-    let bookmarks = spawner.begin { try await session.read(ViewingTable.datedBookmarks(of: profileID)) }
+    let bookmarks = spawner.begin { try await session.datedBookmarks(concerning: series, of: profileID) }
     let all = try await read(Self.select, [.uuid(profileID)])
     return (all, try await MovedEpisodes(into: series, positions: all, bookmarks: bookmarks.result().get()))
   }

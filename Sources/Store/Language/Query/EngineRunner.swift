@@ -75,21 +75,6 @@ extension Rows {
       self = .none
       return
     }
-    var values: [[UInt8]?] = []
-    values.reserveCapacity(rows.rowCount * rows.columns.count)
-    let isWhole = rows.cells.bytes.withReader { (reader: inout ByteReader) -> Bool in
-      for _ in 0..<(rows.rowCount * rows.columns.count) {
-        guard let length = try? reader.int32() else { return false }
-        guard length >= 0 else {
-          values.append(nil)
-          continue
-        }
-        guard let bytes = try? reader.bytes(Int(length)) else { return false }
-        values.append(bytes)
-      }
-      return reader.isAtEnd
-    }
-    precondition(isWhole, "a result's cells do not match \(rows.rowCount) rows of \(rows.columns.count) columns")
-    self.init(columns: rows.columns, values: values, count: rows.rowCount, pagingState: rows.pagingState)
+    self.init(columns: rows.columns, cells: rows.cells.bytes, count: rows.rowCount, pagingState: rows.pagingState)
   }
 }

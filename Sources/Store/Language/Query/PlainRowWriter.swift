@@ -1,5 +1,5 @@
 // Copies stored rows straight into a result, for a SELECT that only names columns. It makes no cell and no array for a
-// row. Rows with tombstones, times to live or collections are left to `RowLayout` and `RowOutput`.
+// row. Dead rows, and those with deletions or collections, are left to `RowLayout` and `RowOutput`.
 
 import Base
 import CQL
@@ -7,6 +7,12 @@ import Data
 
 /// Immutable, and shared by all executions of a statement.
 struct PlainRowWriter: Sendable {
+  struct Written {
+    var rows = 0
+    /// Tombstones and expired cells in those rows.
+    var deadCells = 0
+  }
+
   private enum Source {
     case partitionKey(position: Int)
     case clustering(position: Int)
@@ -37,17 +43,20 @@ struct PlainRowWriter: Sendable {
 
   /// Writes entries from the first on, until one is no plain row or a limit is reached.
   /// - Parameter maxBytes: no row is begun once the result is larger.
-  /// - Returns: how many.
   func write(
-    _ entries: [Entry], keyValues: [[UInt8]], maxRows: Int, maxBytes: Int, to rows: inout ResultRows
-  ) throws(DecodeError) -> Int {
+    _ entries: [Entry], keyValues: [[UInt8]], nowInSeconds: Int64, maxRows: Int, maxBytes: Int,
+    to rows: inout ResultRows
+  ) throws(DecodeError) -> Written {
     var values = [Range<Int>?](repeating: nil, count: slotCount)
     var count = 0
+    var deadCells = 0
     let expected = min(entries.count, maxRows) * ((entries.first?.byteCount ?? 0) + 4 * sources.count)
     if rows.cells.isEmpty { rows.cells.reserve(min(expected, 64 << 10)) }
     while count < min(entries.count, maxRows), rows.cells.count <= maxBytes, entries[count].kind == .row {
       let row = entries[count].value
-      guard try EntryCodec.locateValues(in: row, slots: slotOfColumn, &values) else { break }
+      guard let dead = try EntryCodec.locateValues(in: row, slots: slotOfColumn, nowInSeconds: nowInSeconds, &values)
+      else { break }
+      deadCells += dead
       for source in sources {
         switch source {
         case .partitionKey(let position):
@@ -64,6 +73,6 @@ struct PlainRowWriter: Sendable {
       count += 1
     }
     rows.rowCount += count
-    return count
+    return Written(rows: count, deadCells: deadCells)
   }
 }

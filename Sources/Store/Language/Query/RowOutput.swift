@@ -38,13 +38,14 @@ struct RowOutput {
     if let slot = request.select.nearest?.slot { keepIfNear(row, slot: slot) } else { wait(row, nil) }
   }
 
-  /// As `PlainRowWriter.write`; 0 if the statement's rows need more than that.
+  /// As `PlainRowWriter.write`; nil if the statement's rows need more than that.
   mutating func addPlain(
     _ entries: [Entry], _ shared: RowLayout.Shared, maxRows: Int, maxBytes: Int
-  ) throws(DecodeError) -> Int {
-    guard !request.isMasked, request.plan.filter.isEmpty else { return 0 }
+  ) throws(DecodeError) -> PlainRowWriter.Written? {
+    guard !request.isMasked, request.plan.filter.isEmpty else { return nil }
     return try request.layout.plainWriter?.write(
-      entries, keyValues: shared.keyValues, maxRows: maxRows, maxBytes: maxBytes, to: &rows) ?? 0
+      entries, keyValues: shared.keyValues, nowInSeconds: request.context.nowInSeconds, maxRows: maxRows,
+      maxBytes: maxBytes, to: &rows)
   }
 
   mutating func finish() throws(QueryFailure) -> ResultRows {

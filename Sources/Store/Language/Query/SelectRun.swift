@@ -365,8 +365,10 @@ final class SelectRun {
   /// - Returns: how many.
   private func addPlain(_ entries: [Entry], of key: PartitionKey, _ shared: RowLayout.Shared) throws -> Int {
     let maxRows = min(partitionLeft, limitLeft, pageLeft)
-    let count = try output.addPlain(entries, shared, maxRows: maxRows, maxBytes: Self.maxPageBytes)
-    guard count > 0 else { return 0 }
+    let written = try output.addPlain(entries, shared, maxRows: maxRows, maxBytes: Self.maxPageBytes)
+    guard let written, written.rows > 0 else { return 0 }
+    let count = written.rows
+    try countTombstones(written.deadCells)
     liveRows += count
     hasLiveRow = true
     hasNewRows = true

@@ -6,8 +6,7 @@ import Data
 /// Rows of one page.
 public struct Rows: RandomAccessCollection, Sendable {
   public let columns: ResultColumns
-  /// Each row's values one after the other.
-  private let values: [[UInt8]?]
+  let cells: ResultRowCells
   public let count: Int
   /// To be handed in again for the rows behind these; nil when there are none.
   public let pagingState: [UInt8]?
@@ -16,16 +15,26 @@ public struct Rows: RandomAccessCollection, Sendable {
   public var endIndex: Int { count }
 
   public subscript(position: Int) -> ResultRow {
-    let start = position * columns.count
-    return ResultRow(columns: columns, values: values[start..<(start + columns.count)])
+    precondition(indices.contains(position), "row \(position) of \(count)")
+    return ResultRow(columns: columns, cells: cells, firstCell: position * columns.count)
   }
 
   public static let none = Rows(columns: .none, values: [], count: 0, pagingState: nil)
 
   /// - Parameter values: each row's, one after the other.
   public init(columns: ResultColumns, values: [[UInt8]?], count: Int, pagingState: [UInt8]?) {
+    var writer = ByteWriter()
+    for value in values {
+      writer.int32(value.map { Int32(clamping: $0.count) } ?? -1)
+      writer.append(value ?? [])
+    }
+    self.init(columns: columns, cells: writer.take(), count: count, pagingState: pagingState)
+  }
+
+  /// - Parameter cells: each row's values one after the other, as the native protocol writes them.
+  public init(columns: ResultColumns, cells: [UInt8], count: Int, pagingState: [UInt8]?) {
     self.columns = columns
-    self.values = values
+    self.cells = ResultRowCells(cells, count: count * columns.count)
     self.count = count
     self.pagingState = pagingState
   }
@@ -50,13 +59,9 @@ public struct Rows: RandomAccessCollection, Sendable {
 /// One row; values by name, see RowValue.swift.
 public struct ResultRow: Sendable {
   public let columns: ResultColumns
-  private let values: ArraySlice<[UInt8]?>
-
-  init(columns: ResultColumns, values: ArraySlice<[UInt8]?>) {
-    self.columns = columns
-    self.values = values
-  }
+  fileprivate let cells: ResultRowCells
+  fileprivate let firstCell: Int
 
   /// The serialized value; nil where the column is null.
-  public func value(at index: Int) -> [UInt8]? { values[values.startIndex + index] }
+  public func value(at index: Int) -> [UInt8]? { cells.value(at: firstCell + index) }
 }

@@ -1,4 +1,4 @@
-// Stored rows without tombstones or times to live, which most rows are. They can be compared and shown where they lie,
+// Stored rows without deletions or collections, which most rows are. They can be compared and shown where they lie,
 // without being decoded into cells.
 
 import Base
@@ -96,22 +96,57 @@ extension EntryCodec {
     return new.isWhollyRead && old.isWhollyRead
   }
 
-  /// Finds the values of a live row that has no tombstone, time to live or collection element.
+  /// A time, in seconds since 1970, before which a reader sees the row. From then on it says nothing.
+  public static func liveUntil(_ row: [UInt8]) -> Int64 { (try? unsafe liveUntil(row.span.bytes)) ?? .min }
+
+  private static func liveUntil(_ row: RawSpan) throws(DecodeError) -> Int64 {
+    var reader = ByteReader(row)
+    if let expiry = try livenessExpiry(flags: try reader.uint8(), from: &reader) { return expiry }
+    guard var cells = try PlainCells(row), !cells.isAtEnd, try cells.advance() else { return .min }
+    return .max
+  }
+
+  /// Reads a row's head from behind its flags up to its deletions. Nil if only UPDATEs made the row.
+  private static func livenessExpiry(flags: UInt8, from reader: inout ByteReader) throws(DecodeError) -> Int64? {
+    _ = try reader.int64()
+    guard flags & RowFlag.liveness != 0 else { return nil }
+    guard flags & RowFlag.expiringLiveness != 0 else { return .max }
+    _ = try reader.varint()
+    return try reader.signedVarint()
+  }
+
+  /// Finds the live values of a live row that has no deletion and no collection element.
   /// - Parameters:
   ///   - slots: by column ID, an index into `values`; negative for a column that is not wanted.
   ///   - values: gets their places among the row's bytes. The others are left alone.
-  /// - Returns: false for any other row.
+  /// - Returns: how many of its cells are tombstones or have expired; nil for any other row.
   public static func locateValues(
-    in row: [UInt8], slots: [Int32], _ values: inout [Range<Int>?]
-  ) throws(DecodeError) -> Bool {
-    let bytes = unsafe row.span.bytes
-    guard var cells = try PlainCells(bytes), cells.livenessMicroseconds != nil || !cells.isAtEnd else { return false }
-    while !cells.isAtEnd {
-      guard try cells.advance() else { return false }
-      let column = Int(cells.column)
-      if column < slots.count, slots[column] >= 0 { values[Int(slots[column])] = cells.value }
+    in row: [UInt8], slots: [Int32], nowInSeconds: Int64, _ values: inout [Range<Int>?]
+  ) throws(DecodeError) -> Int? {
+    var reader = unsafe ByteReader(row.span.bytes)
+    let rowFlags = try reader.uint8()
+    guard rowFlags == 0 || rowFlags & ~RowFlag.expiringLiveness == RowFlag.liveness else { return nil }
+    var isLive = try nowInSeconds < (livenessExpiry(flags: rowFlags, from: &reader) ?? .min)
+    var deadCells = 0
+    for _ in 0..<(try reader.count(max: maxCells)) {
+      let column = try reader.count(max: Int(UInt16.max))
+      let flags = try reader.uint8()
+      guard flags & ~(CellFlag.baseTimestamp | CellFlag.expiring | CellFlag.tombstone) == 0 else { return nil }
+      if flags & CellFlag.baseTimestamp == 0 { _ = try reader.varint() }
+      if flags & CellFlag.expiring != 0 { _ = try reader.varint() }
+      let deathSeconds = flags & (CellFlag.expiring | CellFlag.tombstone) == 0 ? .max : try reader.signedVarint()
+      let hasValue = flags & CellFlag.tombstone == 0
+      let count = hasValue ? try reader.count(max: maxValueBytes) : 0
+      try reader.skip(count)
+      guard hasValue, nowInSeconds < deathSeconds else {
+        deadCells += 1
+        continue
+      }
+      isLive = true
+      guard column < slots.count, slots[column] >= 0 else { continue }
+      values[Int(slots[column])] = (reader.offset - count)..<reader.offset
     }
-    return cells.isWhollyRead
+    return isLive && reader.isAtEnd ? deadCells : nil
   }
 }
 

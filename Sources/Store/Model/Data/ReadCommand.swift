@@ -290,7 +290,7 @@ extension Partition {
 
 extension Entry {
   fileprivate func isLive(nowInSeconds: Int64) -> Bool {
-    EntryCodec.isPlainlyLive(value) || (try? row())?.isLive(nowInSeconds: nowInSeconds) ?? false
+    nowInSeconds < EntryCodec.liveUntil(value) || (try? row())?.isLive(nowInSeconds: nowInSeconds) ?? false
   }
 }
 

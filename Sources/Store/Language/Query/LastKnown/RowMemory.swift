@@ -11,12 +11,7 @@ struct RowMemory {
     /// The store was read at this time or later.
     var beganAt: Instant
 
-    /// Each value is an allocation.
-    fileprivate var bytes: Int {
-      rows.reduce(256) { sum, row in
-        (0..<rows.columns.count).reduce(sum) { $0 + (row.value(at: $1).map { $0.count + 56 } ?? 8) }
-      }
-    }
+    fileprivate var bytes: Int { 384 + rows.byteCount }
   }
 
   private static let maxBytes = 64 << 20
