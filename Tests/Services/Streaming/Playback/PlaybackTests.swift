@@ -315,8 +315,9 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func bookmarkAndHistoryAreWritten() throws {
     let setup = try Setup()
     try setup.store(report)
-    let writes = setup.store.runs.filter { $0.verb == "INSERT" }
-    #expect(writes.map(\.table) == ["viewing_history", "bookmarks"])
+    let inserts = setup.store.runs.filter { $0.verb == "INSERT" }
+    #expect(inserts.map(\.table) == ["viewing_history", "bookmarks", "profile_changes"])
+    let writes = inserts.dropLast()
     #expect(writes[0].values == writes[1].values)
     #expect(writes[1].values == [.uuid(profileID), "v", .null, 5000, false, .timestamp(1_800_000_000_000)])
     #expect(writes.allSatisfy { $0.consistency == .localQuorum && $0.timestamp == writes[0].timestamp })
