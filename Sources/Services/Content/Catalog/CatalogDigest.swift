@@ -37,7 +37,7 @@ final class CatalogDigest {
       }
       epoch = current
     }
-    return Int64(bitPattern: titles.reduce(0, &+) &+ terms.reduce(0, &+))
+    return Int64(bitPattern: titles.reduce(0, &+) &+ terms.reduce(0, &+) &+ shelf.imageStamps.digest)
   }
 }
 

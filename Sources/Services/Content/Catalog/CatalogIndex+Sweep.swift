@@ -35,7 +35,7 @@ extension CatalogIndex {
     try await sweepLicences()
     try await sweepEncodes()
     try await scan(ImageStampRow.all) { page in
-      for (id, row) in page where followed?.contains(id) != true { shelf.imageStamps.set(row, of: id) }
+      for (id, row) in page where !isFollowed(id) { shelf.imageStamps.set(row, of: id) }
     }
     try await sweepTitles()
     try await search.commit()

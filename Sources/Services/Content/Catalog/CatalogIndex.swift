@@ -219,10 +219,12 @@ final class CatalogIndex {
     let titles = Dictionary(try await store.titles(ids).map { ($0.id, $0) }) { first, _ in first }
     let encoded = try await store.encoded(ids)
     let rights = try await store.rights(ids)
+    let stamps = try await store.read(each: ids, ImageStampRow.read)
     for (index, id) in ids.enumerated() {
       stale.remove(id)
       followed?[id] = true
       shelf.set(rights: rights[index], encode: encoded[id], of: id)
+      shelf.imageStamps.set(stamps[index], of: id)
       try await set(titles[id], as: id, linkedBefore: linked[index])
     }
   }

@@ -132,7 +132,7 @@ struct EpisodeListing {
     listed.positionMilliseconds = progress.resumeMilliseconds
     listed.isWatched = progress.isWatched
     listed.thumbnail =
-      slot?.card?.title.artwork["thumbnail"] ?? "/api/v1/titles/\(episode.id.percentEncoded)/artwork/thumbnail"
+      slot?.card?.title.artwork["thumbnail"] ?? shelf.images(of: episode.id).url(of: .thumbnail)
     return listed
   }
 }

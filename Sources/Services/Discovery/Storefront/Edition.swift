@@ -17,10 +17,13 @@ final class Edition {
   struct Content: Equatable {
     let showcase: Showcase
     private let digests: [Int?]
+    private let imageVersions: [String?]
 
     init(_ showcase: Showcase, _ shelf: Shelf) {
       self.showcase = showcase
-      digests = showcase.rows.flatMap(\.titles).map { shelf.slots[$0].card?.digest }
+      let slots = showcase.rows.flatMap(\.titles).map { shelf.slots[$0] }
+      digests = slots.map { $0.card?.digest }
+      imageVersions = slots.map { shelf.images(of: $0.id).version }
     }
   }
 

@@ -45,6 +45,7 @@ final class PublicPages {
     var sources: Edition.Sources
     /// The title that the page describes, and its trailer.
     var subjectIDs: [String]
+    var imageVersion: String?
     /// The shelf's `epoch` before the page was made.
     var epoch: Int
   }
@@ -93,18 +94,23 @@ final class PublicPages {
     misses += 1
     let epoch = shelf.epoch
     let subject = (number ?? edition.featuredTitle).flatMap { shelf.slots[$0].card?.title }
+    let imageVersion = subject.flatMap { shelf.images(of: $0.id).version }
     let page =
       if let number { await titlePage(number, edition, site) } else { await landingPage(subject, edition, site) }
     let subjectIDs = [subject?.id, subject?.trailerID].compactMap(\.self)
     let bytes = 1024 + page.head.utf8.count + page.body.utf8.count
     pages.set(
-      key, Entry(page: page, sources: edition.sources, subjectIDs: subjectIDs, epoch: epoch), bytes: Int64(bytes))
+      key,
+      Entry(page: page, sources: edition.sources, subjectIDs: subjectIDs, imageVersion: imageVersion, epoch: epoch),
+      bytes: Int64(bytes))
     pages.evict(downTo: Self.maxCacheBytes)
     return page
   }
 
   private func hasChanged(_ entry: Entry) -> Bool {
-    guard let changed = shelf.changes(since: entry.epoch, limit: Self.maxFollowedChanges) else { return true }
+    guard entry.imageVersion == entry.subjectIDs.first.flatMap({ shelf.images(of: $0).version }),
+      let changed = shelf.changes(since: entry.epoch, limit: Self.maxFollowedChanges)
+    else { return true }
     return entry.subjectIDs.compactMap(shelf.number).contains(where: changed.contains)
   }
 
@@ -112,7 +118,7 @@ final class PublicPages {
     // Without prices, the titles are still worth showing.
     let prices = try? await prices(in: key.country)
     let visitor = Visitor(country: key.country)
-    let epochs = [shelf.epoch, sources.showcase.showcaseEpoch]
+    let epochs = [shelf.epoch, sources.showcase.showcaseEpoch, Int(truncatingIfNeeded: shelf.imageStamps.digest)]
     let content =
       if let known = editions.peek(key), known.epochs == epochs {
         known.sources.content

@@ -83,37 +83,20 @@ public struct EpisodePositions {
     if let episodeIDs, episodeIDs.count <= Self.maxKeys, let last = try bookmark?.bookmark, !series.isInSpecial(last) {
       keys = episodeIDs + [Self.searchMark, last.episodeID ?? Self.searchMark]
     }
-    let latest = beginReadingLatestViewings(of: profileID)
+    // The history has nothing newer about the bookmark's own episode.
+    let isBookmarkEnough = try keys != nil && episodeIDs == bookmark?.bookmark.episodeID.map { [$0] }
+    let latest = isBookmarkEnough ? nil : beginReadingLatestViewings(of: profileID)
     var progress = SeriesProgress()
     let found = try await OutagePolicy.acceptingOneReplica {
       try await gather(series, profileID, bookmark: bookmark, keys: keys, into: &progress)
     }
     // The copy ends the searching, so what one replica lacks would never be found.
     if found.hadQuorum, let findings = found.value { try await copy(findings, progress, of: series, profileID) }
-    try await add(latest, in: series.episodeIDs, of: series, to: &progress)
+    if let latest {
+      try await add(latest, in: progress.known.map(Set.init) ?? series.episodeIDs, of: series, to: &progress)
+    }
     progress.updateBookmark()
     return progress
-  }
-
-  /// For a start. Where it can, it reads only this episode and the bookmark's, however many the profile has watched.
-  public func progress(in facts: TitleFacts, of profileID: UUID, bookmark: ViewingRow?, needing episodeID: String?)
-    async throws -> SeriesProgress
-  {
-    let series = facts.stored.title
-    // What follows a special depends on all episodes.
-    if let episodeID, let last = try bookmark?.bookmark.episodeID,
-      [episodeID, last].allSatisfy({ series.episode($0)?.isSpecial == false })
-    {
-      let latest = episodeID == last ? nil : beginReadingLatestViewings(of: profileID)
-      var progress = try await stored(under: series.id, profileID, only: [Self.searchMark, episodeID, last])
-      if progress.entries.removeValue(forKey: Self.searchMark)?.resumeMilliseconds == facts.episodesDigest {
-        try add(bookmark, of: series, to: &progress)
-        if let latest { try await add(latest, in: [episodeID, last], of: series, to: &progress) }
-        progress.updateBookmark()
-        return progress
-      }
-    }
-    return try await progress(in: series, of: profileID, bookmark: bookmark)
   }
 
   public func all(of profileID: UUID) async throws -> [EpisodePosition] {

@@ -55,8 +55,6 @@ public final class TitleFacts {
   /// A failure without a quorum. A title that nobody may play is still refused as such then.
   public let rights: Result<TitleRights, any Error>
   public let encode: PlayableEncode?
-  /// See `EpisodePositions`.
-  public private(set) lazy var episodesDigest = stored.title.episodesDigest
 
   init(stored: StoredTitle, rights: Result<TitleRights, any Error>, encode: PlayableEncode?) {
     self.stored = stored

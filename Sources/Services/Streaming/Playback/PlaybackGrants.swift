@@ -21,7 +21,7 @@ struct PlaybackGrants {
 
   /// An episode's facts, while they are being read.
   private struct LikelyEpisode {
-    let id: String
+    let episode: Title.Episode
     let facts: Pending<TitleFacts>
   }
 
@@ -60,8 +60,9 @@ struct PlaybackGrants {
     var restrictions = Restrictions(title)
     _ = try WatchDecision(restrictions, hasVideo: !isFilm || facts.encode != nil, for: nil, at: now).permit()
 
-    let progress =
-      isFilm ? nil : try await positions.progress(in: facts, of: profile.id, bookmark: row, needing: likely?.id)
+    // What follows a special depends on all episodes.
+    let needed = likely.flatMap { $0.episode.isSpecial ? nil : [$0.episode.id] }
+    let progress = isFilm ? nil : try await positions.progress(in: title, of: profile.id, bookmark: row, only: needed)
     let account = try await payer.result().get()
     restrictions.rights = try facts.rights.get()
     let viewer = shelf.viewer(
@@ -93,8 +94,8 @@ struct PlaybackGrants {
     let restrictions = Restrictions(series)
     let order = ViewingOrder(of: series, shelf) { refusal(ofEpisode: $0, restrictions, to: nil, at: now) }
     let named = try? series.episode(named: request.videoID, request.episodeID)
-    guard let id = (named ?? order.start(with: progress))?.id else { return nil }
-    return LikelyEpisode(id: id, facts: world.spawner.begin { try await titles.facts(of: id) })
+    guard let episode = named ?? order.start(with: progress) else { return nil }
+    return LikelyEpisode(episode: episode, facts: world.spawner.begin { try await titles.facts(of: episode.id) })
   }
 
   /// By the shelf.
@@ -125,7 +126,7 @@ struct PlaybackGrants {
     var refusal = WatchRefusal.noVideo
     while let episode = candidate, refused.count < Self.maxEpisodesTried {
       let facts =
-        if let likely, likely.id == episode.id {
+        if let likely, likely.episode.id == episode.id {
           try await likely.facts.result().get()
         } else {
           try await titles.facts(of: episode.id)
