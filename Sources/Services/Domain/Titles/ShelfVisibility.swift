@@ -87,7 +87,6 @@ final class VisibilityCache {
       new.update(changes ?? Array(slots.indices), in: slots, for: viewer, at: slots.nowMilliseconds, epoch: slots.epoch)
       return new
     }
-    sometimes("a viewer's visibility decided on a worker thread")
     keep(built, for: viewer)
     return ready(for: viewer, on: shelf) ?? built
   }
