@@ -130,6 +130,15 @@ struct NodeMetrics {
     lines.counter(
       "coordinator_serial_writes_total", "Lightweight transactions (LWTs) coordinated.", coordinator.serialWrites)
     lines.counter("coordinator_serial_reads_total", "Reads at SERIAL and LOCAL_SERIAL.", coordinator.serialReads)
+    lines.counter(
+      "coordinator_serial_read_rounds_total", "Paxos rounds run for serial reads, which share them.",
+      coordinator.serialReadRounds)
+    lines.counter(
+      "coordinator_serial_shed_total", "LWTs and serial reads refused because their partition's queue was too long.",
+      coordinator.serialShed)
+    lines.gauge(
+      "coordinator_serial_queued_bytes", "LWTs and serial reads that wait for a Paxos round.",
+      node.coordinator.serialQueuedBytes)
     lines.gauge(
       "paxos_open_proposals", "Paxos proposals that this node has accepted but not seen committed.",
       node.serialReplica.openCount)
