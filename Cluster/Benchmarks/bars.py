@@ -9,7 +9,7 @@ from pathlib import Path
 import releases
 from cluster import StepFailed
 
-# The release that the benchmarks' speed-up targets were set against.
+# The release that most benchmarks' speed-up targets were set against.
 TARGETS_COMMIT = "9d608a8"
 # Against any other release a cost must not grow. The margin is for noise.
 MAX_REGRESSION = 1.15
@@ -25,9 +25,10 @@ class Bar:
         return self.found <= self.limit
 
 
-def max_release_ratio(target: float) -> float:
-    """The limit for a cost divided by the last release's."""
-    return target if releases.of(releases.last_binary()).commit.startswith(TARGETS_COMMIT) else MAX_REGRESSION
+def max_release_ratio(target: float, set_against: str = TARGETS_COMMIT) -> float:
+    """The limit for a cost divided by the last release's. `set_against` is a version, or the start of a commit."""
+    last = releases.of(releases.last_binary())
+    return target if last.version == set_against or last.commit.startswith(set_against) else MAX_REGRESSION
 
 
 def run_benchmark(measure: Callable[[Path], list[Bar]]) -> int:

@@ -11,11 +11,12 @@ from cluster import address, expect
 CONNECTIONS = 32
 
 
-def raw(method, path, body=None, token=None):
+def raw(method, path, body=None, token=None, headers=None):
     """A request's bytes."""
     text = json.dumps(body) if body is not None else ""
     fields = (f"Authorization: Bearer {token}\r\n" if token else "") + (
         f"Content-Type: application/json\r\nContent-Length: {len(text)}\r\n" if text else "")
+    fields += "".join(f"{name}: {value}\r\n" for name, value in (headers or {}).items())
     return f"{method} {path} HTTP/1.1\r\nHost: marquee\r\n{fields}\r\n{text}".encode()
 
 

@@ -14,24 +14,10 @@ import viewers
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect, request, wait_until
 from http_load import Load, raw
+from sample_service import film
 
-GENRES = ["Drama", "Comedy", "Crime", "Family", "Documentary", "Adventure", "Romance", "War"]
 VIEWINGS = 20
 WARM_TITLES = 30
-
-
-def film(number: int) -> dict[str, object]:
-    return {
-        "video_id": f"f{number}",
-        "title": f"Film {number}",
-        "release_year": 1950 + number % 70,
-        "maturity_rating": "PG",
-        "genres": [GENRES[number % len(GENRES)]],
-        "cast": [f"Actor {(number + 97 * part) % 1000}" for part in range(6)],
-        "synopsis": "A stranger comes to town, and nothing stays as it was. " * 6,
-        "duration_ms": 6_000_000,
-        "popularity": number % 1000,
-    }
 
 
 def fill(cluster: Cluster, size: int) -> list[viewers.Viewer]:
