@@ -44,7 +44,8 @@ public final class AccountService: Service {
     let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(
-      store: store, available: available, strong: strong, passwords: passwords, clock: clock, services: services)
+      store: store, available: available, strong: strong, passwords: passwords, clock: clock, spawner: world.spawner,
+      services: services)
     let throttle = EmailThrottle(available: available, addresses: addresses, clock: clock)
     queue = EmailQueue(available: available, world: world)
     let bounces = EmailBounces(strong: strong, clock: clock)
@@ -62,7 +63,7 @@ public final class AccountService: Service {
       plan: freePlan)
     personalData = PersonalData(
       store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes,
-      erasureEmails: outbox?.erasures, clock: clock, services: services)
+      erasureEmails: outbox?.erasures, clock: clock, spawner: world.spawner, services: services)
     self.logger = logger
     signOuts = store.signOuts
     self.streams = streams

@@ -46,6 +46,8 @@ private struct AccountExport: APIObject {
 
 /// Loop-bound.
 struct PersonalData {
+  static let maxServicesAtOnce = 8
+
   let store: AccountStore
   let available: AvailableSession
   let addresses: EmailDirectory
@@ -53,6 +55,7 @@ struct PersonalData {
   let emailChanges: EmailChanges
   let erasureEmails: ErasureEmails?
   let clock: any Clock
+  let spawner: Spawner
   let services: () -> [any Service]
 
   func details(of userID: UUID) async throws -> AccountDetails { try await available.read(AccountDetails.of(userID)) }
@@ -60,9 +63,9 @@ struct PersonalData {
   /// - Parameter milliseconds: long lists have only what is older than this.
   func export(_ account: Account, before milliseconds: Int64) async throws -> JSON {
     let userID = account.userID
-    var person = try await person(userID)
     let record = try await store.read(userID)
     let profiles = try await profiles.all(of: userID)
+    var person = Self.person(userID, shown: profiles.map(\.id), record)
     // A locked profile's data is exported only to a device that has unlocked it.
     let locked = profiles.filter { $0.isLocked && !($0.lockID == account.lockID) }.map(\.id)
     person.profileIDs.removeAll(where: locked.contains)
@@ -77,9 +80,10 @@ struct PersonalData {
       pendingEmail: try await emailChanges.pending(of: userID)?.shown,
       previousEmail: try await emailChanges.table.read(userID).flatMap { $0.isApplied ? $0.old.text : nil },
       bounce: try await emailChanges.bounces.bounce(of: userID))
-    var members: [JSON.Member] = []
-    for service in services() { members += try await service.data(about: person, before: milliseconds) }
-    return export.json.adding(members)
+    let parts = try await spawner.map(services(), atOnce: Self.maxServicesAtOnce) { [person] in
+      try await $0.data(about: person, before: milliseconds)
+    }
+    return export.json.adding(Array(parts.joined()))
   }
 
   /// A failure to write the confirmation does not hold up the erasure.
@@ -102,7 +106,8 @@ struct PersonalData {
       if let known = record.leaving { return (known, []) }
       return (digest, [AccountStore.leave(userID, address: digest)])
     }
-    let person = try await person(userID)
+    let shown = try await session.read(ProfileTable.profiles(of: userID)).map { try $0.id }
+    let person = Self.person(userID, shown: shown, try await store.read(userID))
     for id in person.profileIDs { try await profiles.clearAway(profile: id) }
     for service in services() { try await service.forget(account: userID) }
     try await emailChanges.forget(userID, keeping: Hex.decode(address))
@@ -128,9 +133,8 @@ struct PersonalData {
     }
   }
 
-  private func person(_ userID: UUID) async throws -> Person {
-    let shown = try await available.acting(for: .user(userID)).read(ProfileTable.profiles(of: userID)).map { try $0.id }
-    let known = try await store.read(userID).profiles
-    return Person(userID: userID, profileIDs: shown + known.filter { !shown.contains($0) })
+  /// The record also has the profiles whose removal was interrupted.
+  private static func person(_ userID: UUID, shown: [UUID], _ record: AccountRecord) -> Person {
+    Person(userID: userID, profileIDs: shown + record.profiles.filter { !shown.contains($0) })
   }
 }

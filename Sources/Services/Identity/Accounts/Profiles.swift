@@ -105,6 +105,7 @@ struct Profiles {
   let strong: StrongSession
   let passwords: Passwords
   let clock: any Clock
+  let spawner: Spawner
   let services: () -> [any Service]
 
   func all(of userID: UUID) async throws(QueryFailure) -> [KnownProfile] {
@@ -180,9 +181,9 @@ struct Profiles {
     }
   }
 
-  /// Deletes what the services keep about a profile.
+  /// Deletes what the services keep about a profile. They work side by side, so their writes share packets and syncs.
   func clearAway(profile id: UUID) async throws {
-    for service in services() { try await service.forget(profile: id) }
+    _ = try await spawner.map(services(), atOnce: PersonalData.maxServicesAtOnce) { try await $0.forget(profile: id) }
     _ = try await available.execute([ProfileEpochs.delete(id)], timestampMicroseconds: Person.endMicroseconds(clock))
   }
 
