@@ -54,13 +54,14 @@ public final class SignOutList {
 
   /// Tells all nodes that these sessions are about to end.
   func announce(_ sessionIDs: [UUID]) async throws(QueryFailure) {
-    for id in sessionIDs {
-      let now = clock.wallSeconds
-      list(id)
-      _ = try await session.execute(
-        "INSERT INTO \(Self.table) (minute, at, session_id) VALUES (?, ?, ?)",
-        [.int(now / 60), .timestamp(now * 1000), .uuid(id)], consistency: .quorum)
-    }
+    guard !sessionIDs.isEmpty else { return }
+    let now = clock.wallSeconds
+    for id in sessionIDs { list(id) }
+    // The rows share a partition, so the batch is one write.
+    let insert = "INSERT INTO \(Self.table) (minute, at, session_id) VALUES (?, ?, ?); "
+    _ = try await session.execute(
+      "BEGIN UNLOGGED BATCH \(String(repeating: insert, count: sessionIDs.count))APPLY BATCH",
+      sessionIDs.flatMap { [.int(now / 60), .timestamp(now * 1000), .uuid($0)] }, consistency: .quorum)
   }
 
   /// Reads what was announced since the last read.

@@ -81,6 +81,15 @@ private final class OtherNode {
     #expect(node.link.statements == before)
   }
 
+  @Test(arguments: [0, 1, 30]) func sessionsThatEndTogetherCostOneWrite(count: Int) throws {
+    let node = try OtherNode()
+    let ids = (0..<count).map { _ in node.bed.site.loop.world.entropy.uuid() }
+    try node.bed.site.loop.run { try await node.list.announce(ids) }
+    #expect(node.link.statements == min(count, 1))
+    #expect(node.bed.bed.rows("SELECT session_id FROM marquee_strong.sign_outs").count == count)
+    #expect(ids.allSatisfy(node.list.isListed))
+  }
+
   @Test func aChangeIsRefusedAtOnce() throws {
     let node = try OtherNode()
     let (device, token) = try node.signUp()
