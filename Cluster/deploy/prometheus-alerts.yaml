@@ -284,6 +284,7 @@ groups:
         expr: >-
           sum by (job, instance) (rate(marquee_cql_overloaded_total[5m])) > 0
           or sum by (job, instance) (rate(marquee_shed_requests_total{priority!="background"}[5m])) > 0
+          or sum by (job, instance) (rate(marquee_coordinator_serial_shed_total[5m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:

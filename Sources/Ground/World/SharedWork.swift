@@ -3,7 +3,7 @@
 /// Loop-bound.
 public final class SharedWork<Key: Hashable, Value> {
   private var waiting: [Key: [(Result<Value, any Error>) -> Void]] = [:]
-  private let spawner: Spawner
+  public let spawner: Spawner
 
   public init(spawner: Spawner) { self.spawner = spawner }
 

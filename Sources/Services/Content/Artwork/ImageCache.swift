@@ -2,7 +2,7 @@
 // may see them: the routes check that for every request.
 
 import Base
-import Media
+import Sessions
 import Titles
 import World
 
@@ -48,7 +48,7 @@ final class ImageCache {
     let key = Key(id: id, variant: variant)
     let stamp = shelf.imageStamps.stamp(of: variant.kind, id: id)
     if !mustRead, let known = entries.get(key), known.stamp == stamp, clock.now < known.expiresAt { return known.image }
-    return try await loads.value(for: key) { [self] in
+    return try await loads.read(for: key) { [self] in
       let began = clock.now
       let isFollowed = shelf.isWhole && shelf.imageStamps.isEnabled()
       let found = try await store.own(variant, of: id)

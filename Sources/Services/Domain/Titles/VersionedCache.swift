@@ -46,10 +46,8 @@ final class VersionedCache<Value> {
     let now = world.clock.now
     if let known = entries.get(id), now - known.beganAt < CatalogVersion.maxFactsAge { return known.value }
     let generation = version.generation
-    return try await loads.value(for: Load(id: id, generation: generation)) {
-      // It must not end when the first of its clients leaves.
-      let context = RequestContext(id: "titles", priority: RequestContext.current?.priority ?? .background)
-      let (value, bytes) = try await context.starting { self.world.spawner.begin(read) }.result().get()
+    return try await loads.read(for: Load(id: id, generation: generation)) {
+      let (value, bytes) = try await read()
       // A change that was announced during the read has found nothing to drop.
       if let bytes, generation == self.version.generation {
         self.entries.set(id, Entry(value: value, beganAt: now), bytes: Int64(bytes))

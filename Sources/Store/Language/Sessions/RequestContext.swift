@@ -92,3 +92,13 @@ public final class RequestContext {
 
   func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
 }
+
+extension SharedWork {
+  /// For reads of the store. They keep the first caller's priority, but go on when its client leaves or its time is up.
+  public func read(for key: Key, _ work: @escaping () async throws -> Value) async throws -> Value {
+    try await value(for: key) {
+      let context = RequestContext(id: "shared", priority: RequestContext.current?.priority ?? .background)
+      return try await context.starting { self.spawner.begin(work) }.result().get()
+    }
+  }
+}
