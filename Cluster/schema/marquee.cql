@@ -179,6 +179,10 @@ CREATE TABLE IF NOT EXISTS deleted_titles (video_id TEXT PRIMARY KEY, series_id 
 CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY
   ((video_id, variant), origin));
 
+-- The write times of a title's rows in artwork, in microseconds, by kind and origin (such as poster editor). 0 marks a
+-- removed image. The versions in image URLs are made of them.
+CREATE TABLE IF NOT EXISTS artwork_stamps (video_id TEXT PRIMARY KEY, written_at MAP<TEXT, BIGINT>);
+
 -- The edges that check in with a node (name is its host ID), and with any node (name is 'fleet'). part is version, ids,
 -- conditions or reports.
 CREATE TABLE IF NOT EXISTS edge_rosters (name TEXT, part TEXT, bytes BLOB, PRIMARY KEY ((name), part));
@@ -214,6 +218,10 @@ CREATE TABLE IF NOT EXISTS my_list (profile_id UUID, video_id TEXT, added_at TIM
 -- removed, and a bookmark from before hidden_at is not offered.
 CREATE TABLE IF NOT EXISTS title_marks (profile_id UUID, video_id TEXT, thumb TEXT, unlisted_at TIMESTAMP, hidden_at
   TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
+
+-- The title that each recent epoch of profile_epochs was about. kind is viewing, mark or list.
+CREATE TABLE IF NOT EXISTS profile_changes (profile_id UUID, writer BIGINT, epoch BIGINT, kind TEXT, video_id TEXT,
+  PRIMARY KEY ((profile_id), writer, epoch)) WITH default_time_to_live = 1200;
 
 -- Player events, for a week. An event that is sent again is the same row. A shard from 64 up has one minute (shard %
 -- 64) of some playbacks. A lower one has a whole hour of some titles, regions and devices.
