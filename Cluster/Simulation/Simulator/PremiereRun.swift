@@ -1,5 +1,5 @@
-// A run on three datacenters of three nodes, with round trips of 70 ms between them, in which thousands of viewers start
-// one title. `PremiereLoad` has the clients and the checks.
+// A run on three datacenters of three nodes, with round trips of 70 ms between them, in which thousands of viewers
+// start one title. `PremiereLoad` has the clients and the checks.
 
 import Workloads
 

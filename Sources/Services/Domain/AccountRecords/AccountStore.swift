@@ -217,6 +217,14 @@ extension AccountStore {
     }
   }
 
+  /// Those of all its streams.
+  static func watchers(of userID: UUID) -> TableRead<[UUID]> {
+    TableRead("SELECT watchers FROM \(table) WHERE user_id = ? AND kind = 'stream'", [.uuid(userID)]) {
+      rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) -> [UUID] in try row.required("watchers") }.flatMap(\.self)
+    }
+  }
+
   public static func confirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = true WHERE user_id = ?", [.uuid(userID)])
   }

@@ -30,12 +30,7 @@ public struct AccountWatchers {
   /// For a change of plan.
   /// - Throws: unless every watcher has its notice.
   public func notifyAll(of userID: UUID) async throws(QueryFailure) {
-    let select = "SELECT watchers FROM marquee_strong.accounts WHERE user_id = ? AND kind = 'stream'"
-    var watchers: [UUID] = []
-    for row in try await session.readCommitted(SimpleStatement(select, [.uuid(userID)])) {
-      watchers += try row.required("watchers") as [UUID]
-    }
-    try await notify(watchers, of: userID)
+    try await notify(try await session.readCommitted(AccountStore.watchers(of: userID)), of: userID)
   }
 
   /// Nodes of the last release register in a table of their own.

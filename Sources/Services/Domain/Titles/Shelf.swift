@@ -33,10 +33,6 @@ public final class Shelf {
   /// By region, and `Chart.world`.
   public var charts: [String: Chart] = [:] { didSet { chartsEpoch += 1 } }
   public private(set) var chartsEpoch = 0
-  /// Grows when a title changes, comes or goes.
-  public private(set) var titlesEpoch = 0
-  /// Grows when rights, encodes or episodes change, and when a window or a schedule takes effect.
-  public private(set) var termsEpoch = 0
   /// Whether any title has had rights or ratings by country.
   public private(set) var hasTerms = false
   private(set) var numbers = ShardedDictionary<Int>()
@@ -205,7 +201,6 @@ public final class Shelf {
     keptUntil = steadyMilliseconds
     let due = alarms.due(at: keptUntil)
     guard !due.isEmpty else { return [] }
-    termsEpoch += 1
     for number in due { noteNewRestrictions(number) }
     return due
   }
@@ -247,13 +242,11 @@ public final class Shelf {
     defer { list(number) }
     let old = slots[number]
     guard old.card?.digest != title?.hashValue else { return [] }
-    titlesEpoch += 1
     table[number].card = title.map(TitleCard.init)
     table[number].hasEpisodes = title?.episodes.isEmpty == false
     table[number].restrictions = Restrictions(title, rights: old.rights)
     if table[number].restrictions == old.restrictions { noteChange(number) } else { noteNewRestrictions(number) }
     if title?.ratings.isEmpty == false { hasTerms = true }
-    if old.isEpisode || title?.isSeries == true { termsEpoch += 1 }
     setRoles(of: number, from: old.card?.title.people ?? [], to: title?.people ?? [])
     let before = old.card?.title.episodes.map(\.id) ?? []
     let after = title?.episodes.map(\.id) ?? []
@@ -295,7 +288,6 @@ public final class Shelf {
     let isListed = isLive && table[number].series == nil
     guard isListed != table[number].isListed else { return }
     table[number].isListed = isListed
-    titlesEpoch += 1
     noteChange(number)
   }
 
@@ -309,7 +301,6 @@ public final class Shelf {
     table[number].isEncoded = isEncoded
     table[number].durationMilliseconds = durationMilliseconds
     recount(number)
-    termsEpoch += 1
     if rights != nil { hasTerms = true }
     if rights == old.rights { noteChange(number) } else { noteNewRestrictions(number) }
   }

@@ -1,4 +1,4 @@
-// Gives playback a title's facts: from the cache while their version holds, and otherwise by reads that all nodes share.
+// Gives playback a title's facts: from the cache while their version holds, and otherwise by shared reads.
 
 import Base
 import Sessions

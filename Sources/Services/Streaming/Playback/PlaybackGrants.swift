@@ -1,5 +1,5 @@
-// Gathers the facts for a `WatchDecision`. The shelf only suggests which episode to get them for, so the number of reads
-// does not depend on the number of episodes.
+// Gathers the facts for a `WatchDecision`. The shelf only suggests which episode to get them for, so the number of
+// reads does not depend on the number of episodes.
 
 import Base
 import Sessions
