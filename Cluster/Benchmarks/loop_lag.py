@@ -192,7 +192,7 @@ class Bench:
         opens_at = time.time() + self.seconds * 2 / 3
         window = {"territories": SMALL_MARKETS, "starts_at_ms": int(opens_at * 1000)}
         for number in range(self.titles - count, self.titles):
-            self.editor.send(Call("POST", f"licences/f{number}/windows", window))
+            self.editor.send(Call("POST", f"licences/f{number}/windows", window, headers={"Prefer": "wait=0"}))
         if time.time() > opens_at:
             print("  some windows were added after their start; --seconds gives them more time")
 
