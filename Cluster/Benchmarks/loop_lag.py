@@ -238,9 +238,9 @@ def measure(directory: Path, phases: list[str], titles: int, seconds: int, windo
     options = {"listen": ", http_proxies: [127.0.0.0/8]", "configuration": "limits: {http_requests_per_s: 100000}\n"}
     with running(directory / "cluster", MARQUEE, "127.0.1", 1, **options) as service:
         add_catalogue(service, titles)
-        members = add_members(service, titles)
         service.operate("storefront", "on", "--default-country", "GB")
         service.restart(titles)
+        members = add_members(service, titles)
         service.operate("recommend", "train")
         bench = Bench(service, titles, members, seconds)
         service.meter.settle()

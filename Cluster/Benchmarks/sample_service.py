@@ -122,6 +122,8 @@ class Service:
                 return bool(self.cluster.metrics(node)["marquee_search_titles"] >= titles)
 
             wait_until(has_titles, 300, f"node {node} has the catalogue")
+        # A token that is older than a node's copy of the sign-out list would cost a read in every request.
+        time.sleep(2)
 
     def operate(self, *words: object) -> str:
         """Runs a command."""
@@ -135,7 +137,7 @@ class Service:
     def token(self, user_id: object, session_id: object) -> str:
         """A device's access token that outlasts the run."""
         now = int(time.time())
-        claims = {"sub": str(user_id), "sid": str(session_id), "aud": "marquee", "iat": now - 5, "exp": now + 86_400}
+        claims = {"sub": str(user_id), "sid": str(session_id), "aud": "marquee", "iat": now, "exp": now + 86_400}
         return str(viewers.signed(claims, self.secret))
 
     def insert(self, statement: str, rows: Iterable[Row]) -> None:
