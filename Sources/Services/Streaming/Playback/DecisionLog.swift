@@ -89,7 +89,8 @@ struct DecisionLog {
   let session: AvailableSession
   let clock: any Clock
 
-  /// Records whether `decide` allows or refuses. The answer is given even if no replica takes the record.
+  /// Records whether `decide` allows or refuses. The answer is given even if no replica takes the record, so it
+  /// waits for no sync either.
   func recording<Answer>(
     _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> (Answer, GrantTerms)
   )
@@ -106,7 +107,7 @@ struct DecisionLog {
   }
 
   private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, granted terms: GrantTerms) async {
-    _ = try? await session.acting(for: .user(profile.userID)).execute(
+    _ = try? await session.acting(for: .user(profile.userID)).skippingSync.execute(
       "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, played_id,"
         + " is_download, ends_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
       [
@@ -116,7 +117,7 @@ struct DecisionLog {
   }
 
   private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem) async {
-    _ = try? await session.acting(for: .user(profile.userID)).execute(
+    _ = try? await session.acting(for: .user(profile.userID)).skippingSync.execute(
       "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, refusal, why)"
         + " VALUES (?, ?, ?, ?, ?, ?)",
       [
