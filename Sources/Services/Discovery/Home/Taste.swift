@@ -211,7 +211,7 @@ struct Taste: Equatable {
     for index in watched.indices.reversed() {
       var played = watched[index].number
       if let id = watched[index].bookmark.episodeID { played = id.isEmpty ? nil : shelf.number(of: id) }
-      guard let number = played, let series = shelf.slots[number].series,
+      guard let number = played, let series = shelf.series(ofSlot: number),
         series != watched[index].number
       else { continue }
       var moved = watched[index]

@@ -74,6 +74,12 @@ public final class Shelf {
   /// For a search, which asks about every series that matches and limits its own work. It is not a `slotVisits`.
   public func isEpisode(_ number: Int, of series: Int) -> Bool { table[number].series == series }
 
+  /// The number of the series whose episode this is. It does not copy the slot, for a history of thousands.
+  public func series(ofSlot number: Int) -> Int? {
+    slotVisits += 1
+    return table[number].series
+  }
+
   /// Itself or with its series.
   public func isDeleted(_ id: String) -> Bool {
     guard let slot = self[id] else { return false }

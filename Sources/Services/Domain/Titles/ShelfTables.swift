@@ -8,7 +8,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   private(set) var count = 0
 
   subscript(index: Int) -> Element {
-    get { chunks[index / Self.chunkLength][index % Self.chunkLength] }
+    _read { yield chunks[index / Self.chunkLength][index % Self.chunkLength] }
     _modify { yield &chunks[index / Self.chunkLength][index % Self.chunkLength] }
   }
 
