@@ -3,8 +3,6 @@
 
 import Base
 import Checkers
-import Data
-import Frames
 import World
 
 final class EndWorkload: Workload {
@@ -81,11 +79,10 @@ final class EndWorkload: Workload {
   private func takeDown(_ title: String, _ client: WorkloadClient) async {
     let play = { await client.manifest(title, Self.account, device: title, isDemanded: false) }
     await use(client, as: title, play)
-    let update =
-      "UPDATE marquee_strong.licences SET taken_down_at = ?, taken_down_why = 'a test' WHERE video_id = ?"
-      + " IF taken_down_at != ?"
-    let now = BoundValue.bigint(runner.world.clock.wallMicroseconds / 1000)
-    if let end = await client.decide(update, [now, .text(title), now], level: .quorum), end.isApplied {
+    let end = await client.ask(
+      .put, "/api/v1/licences/\(title)/take-down", .object(["why": "a test"]), as: "editor", scopes: ["licensing"],
+      node: client.anyNode)
+    if let end, end.isSuccess {
       runner.counters.acknowledgedWrites += 1
       history.ended(title, end.span)
     }
