@@ -51,22 +51,28 @@ extension Rows {
 
   /// - Throws: `invalid` if there is no such column of type text.
   public func texts(_ name: String) throws(QueryFailure) -> [String?] {
-    cells.values(from: try index(of: name, types: [.text]), step: columns.count) { String(decoding: $0, as: UTF8.self) }
+    cells.values(from: try index(of: name, types: [.text]), step: Swift.max(1, columns.count)) {
+      String(decoding: $0, as: UTF8.self)
+    }
   }
 
   /// - Throws: `invalid` if there is no such column of type bigint or timestamp.
   public func integers(_ name: String) throws(QueryFailure) -> [Int64?] {
-    cells.values(from: try index(of: name, types: [.bigint, .timestamp]), step: columns.count) { bytes in
+    cells.values(from: try index(of: name, types: [.bigint, .timestamp]), step: Swift.max(1, columns.count)) { bytes in
       bytes.count == 8 ? bytes.reduce(0) { $0 << 8 | Int64($1) } : nil
     }
   }
 
   /// - Throws: `invalid` if there is no such column of type boolean.
   public func booleans(_ name: String) throws(QueryFailure) -> [Bool?] {
-    cells.values(from: try index(of: name, types: [.boolean]), step: columns.count) { $0.first.map { $0 != 0 } }
+    cells.values(from: try index(of: name, types: [.boolean]), step: Swift.max(1, columns.count)) {
+      $0.first.map { $0 != 0 }
+    }
   }
 
   private func index(of name: String, types: [CQLType]) throws(QueryFailure) -> Int {
+    // `Rows.none` has no columns.
+    if isEmpty { return 0 }
     guard let index = columns.index(of: name), types.contains(columns.columns[index].type) else {
       throw .invalid("the result has no column \(name) of type \(types[0])")
     }
