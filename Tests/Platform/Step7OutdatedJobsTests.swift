@@ -85,7 +85,12 @@ import Web
     let job = try addJob(to: bed)
     try hold(job, in: bed)
     try bed.migrate(.outdatedJobs)
-    #expect(try bed.run { try await bed.service.manager.overrule(job.id, by: "ed", reason: "fine") }.state == .done)
+    let overruled = bed.company.loop.world.start {
+      try await bed.service.manager.overrule(job.id, by: "ed", reason: "fine")
+    }
+    // Publishing waits for the nodes' caches.
+    bed.company.pass(seconds: 2)
+    #expect(try overruled.get().state == .done)
     #expect(bed.company.bed.rows("SELECT dash_path FROM marquee.encodes") == ["held.mpd"])
   }
 }
