@@ -154,7 +154,9 @@ extension CatalogService: Service {
       },
       Self.importTitles.route { request, _ in
         let replaces = try request.query.optional("replace")?.boolean() ?? false
-        let titles = TitleImport(edits: self.edits, editor: request.bearer?.subject ?? "", replaces: replaces)
+        let titles = TitleImport(
+          edits: self.edits, editor: request.bearer?.subject ?? "", replaces: replaces,
+          waitsForNodes: request.waitsForNodes)
         return try await titles.run(request.body)
       },
       Route(

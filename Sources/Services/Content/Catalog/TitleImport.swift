@@ -59,6 +59,7 @@ struct TitleImport {
   let editor: String
   /// Whether a title loses the fields that its line lacks.
   let replaces: Bool
+  let waitsForNodes: Bool
   let renames = EpisodeRenames()
 
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
@@ -94,7 +95,7 @@ struct TitleImport {
     }
     take(rest[...])
     try await write(lines[...], &report)
-    await edits.version.waitForNodes()
+    if waitsForNodes { await edits.version.waitForNodes() }
     return report
   }
 
