@@ -75,7 +75,7 @@ extension LicensingService: Service {
   private func routes(of operations: LicenceOperations) -> [Route] {
     [
       operations.show.route { request, _ in
-        let rights = try await self.rights(of: request.videoID)
+        let rights = try await self.rightsForEditor(of: request.videoID)
         return TitleLicences(
           windows: rights.editorsWindows, isClosed: rights.isClosed, takenDownAt: rights.takeDown?.atMilliseconds,
           takenDownWhy: rights.takeDown?.why)

@@ -43,6 +43,14 @@ public final class LicensingService {
     try await session.read(LicenceTable.rights(of: videoID))
   }
 
+  /// A node may have died between a change and its announcement. An editor who then finds the change does not retry.
+  func rightsForEditor(of videoID: String) async throws(QueryFailure) -> TitleRights {
+    let rights = try await rights(of: videoID)
+    let isKnown = shelf[videoID]?.rights.map { $0 == rights } ?? (rights.windows.isEmpty && rights.takeDown == nil)
+    if !isKnown { try await version.announce([videoID]) }
+    return rights
+  }
+
   // MARK: Changing
 
   /// - Returns: false where the title has as many as it may.

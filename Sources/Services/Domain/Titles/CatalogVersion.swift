@@ -151,5 +151,8 @@ public final class CatalogVersion {
 
 extension WebRequest {
   /// False with `Prefer: wait=0` (RFC 7240), for a client that changes many titles one by one.
-  public var waitsForNodes: Bool { head.value(of: "prefer") != "wait=0" }
+  public var waitsForNodes: Bool {
+    let preferences = head.values(of: "prefer").flatMap { $0.lowercased().split(separator: ",") }
+    return !preferences.contains { $0.filter { $0 != " " && $0 != "\"" } == "wait=0" }
+  }
 }

@@ -144,8 +144,8 @@ private final class WatchedRunner: StatementRunner {
     #expect(try rating(of: "a") == "R")
   }
 
-  @Test func aClientMayAskNotToWait() throws {
-    let head = "PATCH /api/v1/catalog/a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nPrefer: wait=0"
+  @Test(arguments: ["wait=0", #"return=minimal, Wait = "0""#]) func aClientMayAskNotToWait(preference: String) throws {
+    let head = "PATCH /api/v1/catalog/a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nPrefer: \(preference)"
     let began = loop.clock.now
     let answer = try bed.site.ask(
       "\(head)\r\nAuthorization: Bearer \(bed.site.token(scopes: ["content"]))",

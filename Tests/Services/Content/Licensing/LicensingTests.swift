@@ -159,6 +159,15 @@ import World
     #expect(throws: LicenceRefusal.takenDown) { try check("film") }
   }
 
+  @Test func aTakeDownThatNobodyAnnouncedHoldsOnceAnEditorHasSeenIt() throws {
+    let check = followingNode()
+    for _ in 0..<2 { try check("80100172") }
+    #expect(bed.error("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = '80100172'") == "")
+    #expect(try ask(.get, "").json?["taken_down_at_ms"] == .integer(1))
+    _ = try? check("80100172")
+    #expect(throws: LicenceRefusal.takenDown) { try check("80100172") }
+  }
+
   @Test func aSeriesCanBeTakenDown() throws {
     #expect(bed.error("INSERT INTO marquee.videos (video_id, type) VALUES ('80100172', 'series')") == "")
     #expect(try takeDown() == 204)
