@@ -20,11 +20,14 @@ class Client:
         self.problems = []
         self.tables = [f"t{node}_{number}" for number in range(CHANGES_OF_EACH // 2)]
         self.columns = [f"c{node}_{number}" for number in range(CHANGES_OF_EACH // 2)]
+        self.is_leader_killed = threading.Event()
 
     def run(self):
         cluster, session = steady_inserts.connect([address(self.node)], "ONE")
         for table, column in zip(self.tables, self.columns):
             self.change(session, f"CREATE TABLE made.{table} (a int PRIMARY KEY)")
+            if column == self.columns[-1]:
+                self.is_leader_killed.wait(60)
             self.change(session, f"ALTER TABLE made.shared ADD {column} int")
         cluster.shutdown()
 
@@ -67,6 +70,8 @@ def test_twenty_changes_from_five_nodes_while_the_leader_is_killed(directory):
         cluster.kill(leader)
         made = sum(client.done for client in clients)
         expect(made < NODES * CHANGES_OF_EACH, "the leader was killed too late")
+        for client in clients:
+            client.is_leader_killed.set()
         cluster.start(leader)
         for thread in threads:
             thread.join()
