@@ -60,8 +60,8 @@ struct CatalogProbe {
     try expect(
       client.call("publicTrailer", [id]), "the public trailer of \(described(id))",
       isGranted: Self.visitors.contains { hasTrailer(id, for: $0) })
-    for (operation, id) in [("poster", id), ("artwork", title)] {
-      let image = try client.call(operation, [id, "poster"])
+    for (operation, id) in [("poster", id), ("artwork", title), ("versionedArtwork", title)] {
+      let image = try client.call(operation, [id, "poster", "1"])
       for shown in image.isSuccess ? [id, image.text] : [] {
         try expect(!model.isSecret(shown, at: now), "\(operation) gives away \(described(shown))")
       }
