@@ -33,6 +33,7 @@ import {titleDetails} from "./title-details.js"
  * @property {number} season_number
  * @property {number[]} seasons
  * @property {string} [play_episode_id]
+ * @property {{poster?: string}} [artwork]
  */
 
 const WIDTH = 320

@@ -69,7 +69,7 @@ private struct Catalogue {
   }
 
   /// Both people ask before and after.
-  func work(ofEdit edit: () -> Void) throws -> Work {
+  func workOfEdit(_ edit: () -> Void) throws -> Work {
     for person in 1...2 { _ = try titles(as: person) }
     return try work {
       edit()
@@ -90,9 +90,9 @@ private struct Catalogue {
       let edits = try [
         catalogue.work { _ = try catalogue.titles(as: 1) },
         // It is far down, and then it leads the chart and the rankings.
-        catalogue.work(ofEdit: { catalogue.license(700, in: ["GB", "JP"]) }),
-        catalogue.work(ofEdit: { catalogue.license(5, in: ["GB", "JP"]) }),
-        catalogue.work(ofEdit: { catalogue.license(700, in: ["GB", "MT"]) }),
+        catalogue.workOfEdit { catalogue.license(700, in: ["GB", "JP"]) },
+        catalogue.workOfEdit { catalogue.license(5, in: ["GB", "JP"]) },
+        catalogue.workOfEdit { catalogue.license(700, in: ["GB", "MT"]) },
       ]
       #expect(try catalogue.titles(as: 2).first == Catalogue.id(700))
       return [first] + edits
