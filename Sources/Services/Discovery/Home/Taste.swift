@@ -189,7 +189,7 @@ struct Taste: Equatable {
     for viewing in current { Self.insert(Watched(viewing, shelf), into: &bookmarks) }
   }
 
-  /// - Parameter latest: the newest rows of the history. They stand in for missing bookmarks.
+  /// - Parameter latest: the newest rows of the history. They replace missing bookmarks.
   private mutating func combineBookmarks(with latest: [Viewing], _ shelf: Shelf) {
     history = Dictionary(grouping: latest, by: \.videoID).mapValues { $0.map(\.bookmark) }
     historyStartMilliseconds = latest.count < Self.historyRows ? nil : latest.last?.atMilliseconds

@@ -1,4 +1,4 @@
-// All that a start needs to know of one film, series or episode, whoever the viewer is.
+// All that a start needs to know of one film, series or episode. It is the same for every viewer.
 
 import Base
 import Sessions

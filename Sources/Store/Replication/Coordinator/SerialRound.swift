@@ -300,8 +300,8 @@ final class SerialRound {
     for (job, result) in zip(jobs, results) { coordinator.answer(job, .success(result)) }
   }
 
-  /// Whoever has proposed it, it stands. Who has accepted it lets nobody read before it is told (`SerialReplica.hold`);
-  /// so where these are as many as the answer's level asks for, the client need not wait for that.
+  /// The proposal is chosen. A replica that accepted it holds reads until the commit arrives (`SerialReplica.hold`).
+  /// So if those replicas satisfy the consistency level, the client need not wait for the commit.
   private func write(_ proposal: Proposal, acceptedBy accepted: Set<UUID>) {
     guard let changed = changes[proposal.origin] else { fatalError("nobody has looked before \(proposal)") }
     let answers = changed.map { $0 ? nil : ReadResponse(partitions: [], hasMore: false) }

@@ -42,16 +42,16 @@ import World
     #expect(!node.membership.isUnreached)
   }
 
-  @Test func aStrangerAtADeadPeersAddressIsNotWaitedFor() throws {
+  @Test func anotherNodeAtADeadPeersAddressIsNotWaitedFor() throws {
     let bed = try MembershipBed(3)
     bed.nodes[1].kill()
     let endpoint = bed.nodes[1].endpoint
     let hello = Hello(clusterName: "c", hostID: UUID(random: 9, 9), epoch: 0, address: endpoint.host, port: 7000)
-    let stranger = Peers(world: bed.net.world(address: endpoint.host), identity: hello, owner: .nobody)
-    try stranger.listen(endpoint)
+    let otherNode = Peers(world: bed.net.world(address: endpoint.host), identity: hello, owner: .nobody)
+    try otherNode.listen(endpoint)
     let node = try restartLast(of: bed)
     bed.net.pass(seconds: 3)
-    #expect(stranger.listener.connectionCount > 0)
+    #expect(otherNode.listener.connectionCount > 0)
     #expect(!node.membership.isUnreached)
   }
 }
