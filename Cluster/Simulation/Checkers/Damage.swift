@@ -45,3 +45,23 @@ public struct HintPromise: Sendable {
   /// The same of all writes since then, whoever coordinated them.
   func areOwed(since time: Int64) -> Bool { !doubts.contains { $0.to >= time } }
 }
+
+/// Which acknowledged positions and events the store must keep. Their writes do not wait for a sync, and go on with one
+/// replica if there is no quorum. A process that ends loses none that a quorum has; a disk that forgets may.
+struct WritePromise {
+  private var hints = HintPromise()
+  private var losses: [ClosedRange<Int64>] = []
+
+  mutating func suffered(_ damage: Damage, at time: Int64) {
+    hints.suffered(damage, at: time)
+    switch damage {
+    case .processEnded: break
+    case .powerLost(_, let reach), .hintsDoubted(_, let reach): losses.append(time - reach...time)
+    case .filesDamaged, .hintsBounded: losses.append(Int64.min...time)
+    }
+  }
+
+  func isKept(_ span: Span, hadQuorum: Bool) -> Bool {
+    !losses.contains { $0.overlaps(span.began...span.ended) } && (hadQuorum || hints.isOwed(span))
+  }
+}

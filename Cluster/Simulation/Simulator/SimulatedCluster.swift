@@ -37,6 +37,9 @@ public final class SimulatedCluster {
 
   public convenience init(seed: UInt64, swarm: Swarm) {
     self.init(simulation: Simulation(seed: seed), bucket: SimulatedBucket(), swarm: swarm)
+    if swarm.secondsBeforeHour > 0 {
+      simulation.wallOffsetMicroseconds = Int64(3_600 - swarm.secondsBeforeHour) * 1_000_000
+    }
     if swarm.workloads.contains("backups") { baseBackupIntervalSeconds = 20 }
   }
 

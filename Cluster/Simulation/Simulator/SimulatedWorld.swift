@@ -139,7 +139,9 @@ final class SimulatedClock: Clock {
 
   var now: Instant { Instant(nanoseconds: process.simulation.now) }
   var wallMicroseconds: Int64 {
-    SimulatedWorld.wallStart + process.simulation.now / 1000 + process.skewMicroseconds
+    let simulation = process.simulation
+    return SimulatedWorld.wallStart + simulation.wallOffsetMicroseconds + simulation.now / 1000
+      + process.skewMicroseconds
   }
 }
 

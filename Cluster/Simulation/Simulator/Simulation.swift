@@ -19,6 +19,8 @@ public final class Simulation {
   /// Nanoseconds since the run began.
   public private(set) var now: Int64 = 0
   public var random: SeededGenerator
+  /// Added to all wall clocks.
+  var wallOffsetMicroseconds: Int64 = 0
   /// Events so far, for bounding a run and for its hash.
   public private(set) var steps: UInt64 = 0
   private var heap: [Event] = []

@@ -42,6 +42,8 @@ public final class SimulationRun {
   /// Nodes join within so long after the load's beginning.
   private static let maxJoinMilliseconds = 20_000
   private static let maxVerifySeconds = 1_800.0
+  /// Turns the length of a run of streams into time: 71 to 157 s, unless it is given.
+  private static let streamOperationsPerSecond = 7.0
 
   private let cluster: SimulatedCluster
   private let client: SimulatedWorld
@@ -128,7 +130,10 @@ public final class SimulationRun {
     for _ in 0..<report.swarm.respreads {
       cluster.simulation.schedule(after: someDelay) { [self] in respread() }
     }
-    let enough = report.swarm.operations
+    let enough = report.swarm.isStreaming ? 0 : report.swarm.operations
+    if report.swarm.isStreaming {
+      cluster.run(seconds: Double(report.swarm.operations) / Self.streamOperationsPerSecond)
+    }
     if !cluster.run(
       seconds: Self.maxLoadSeconds, until: { runner.counters.operations >= enough && drill?.isOver != false })
     {

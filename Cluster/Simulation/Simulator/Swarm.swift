@@ -13,9 +13,11 @@ public enum FaultKind: String, CaseIterable, Sendable {
   case diskFull, slowDisk, failedAppend, failedSync, failedRead
   case lostPages, damagedFile, damagedTable
   case rollback, dieAfterRepair
+  case killStreamHost, pauseStreamHost, isolateStreamHost
 
   static let ofFiles: [FaultKind] = [.lostPages, .damagedFile, .damagedTable]
   static let ofRepair: [FaultKind] = [.rollback, .dieAfterRepair]
+  static let ofStreams: [FaultKind] = [.killStreamHost, .pauseStreamHost, .isolateStreamHost]
 }
 
 public struct Swarm: Sendable {
@@ -59,6 +61,8 @@ public struct Swarm: Sendable {
   var diskMissesOneIn = 0
   /// Whether all work waits in the scheduler, as on an overloaded node. Simulated work takes no time by itself.
   var queuesAllWork = false
+  /// How long before a full hour the run begins. Partitions of journals and of events change then.
+  var secondsBeforeHour = 0
 
   private(set) var seed: UInt64 = 0
 
@@ -77,7 +81,9 @@ public struct Swarm: Sendable {
     if random.oneIn(6) { hintBytes = 2_000 }
     // Each fault in or out; a run without any is worth little.
     let share = 2 + random.below(4)
-    let kinds = FaultKind.allCases.filter { !(FaultKind.ofFiles + FaultKind.ofRepair).contains($0) }
+    let kinds = FaultKind.allCases.filter {
+      !(FaultKind.ofFiles + FaultKind.ofRepair + FaultKind.ofStreams).contains($0)
+    }
     faults = kinds.filter { _ in random.oneIn(share) }
     if faults.isEmpty { faults = [kinds[random.below(kinds.count)], .kill] }
     maxFaults = [1, 1, 1, 2, 2, 3][random.below(6)]
@@ -117,6 +123,18 @@ public struct Swarm: Sendable {
     queuesAllWork = random.oneIn(5)
   }
 
+  /// Replaces the workloads that were drawn. A run of streams alone also gets the faults that aim at them.
+  public mutating func use(workloads names: [String]) {
+    workloads = names
+    guard isStreaming else { return }
+    faults += FaultKind.ofStreams
+    secondsBeforeHour = 30 + Int(seed % 90)
+    maxFaults = min(maxFaults, 2)
+    pauseMilliseconds = 300
+    // Players must hear what a node says after a long pause.
+    if requestTimeoutSeconds > 1 { requestTimeoutSeconds = 60 }
+  }
+
   /// Puts the nodes on machines, in a cluster of another shape. No seed does this by itself.
   /// - Parameter machines: of each datacenter; drawn if nil.
   public mutating func useMachines(ofSize size: Int, machines: [Int]? = nil) {
@@ -142,6 +160,9 @@ public struct Swarm: Sendable {
 
   /// Whether the run has only the crowd of serial readers. Its datacenters are then 70 ms apart.
   var isHotRow: Bool { workloads == [WorkloadRunner.hotRowWorkload] }
+
+  /// Whether the run has only streams. They outlast their leases however few requests that takes.
+  var isStreaming: Bool { workloads == [WorkloadRunner.streamWorkload] }
 
   /// Whether who was away gets every hint there should be.
   var promisesHints: Bool { hintBytes > 1 << 20 && hintWindowSeconds > 3_600 && !(isPurging && losesHints) }

@@ -14,8 +14,14 @@ struct ServiceAnswer {
   /// Null where it was none.
   var json: JSON
   var span: Span
+  /// False if the node says that one replica has served it.
+  var hadQuorum: Bool
 
   var isSuccess: Bool { (200..<300).contains(status) }
+}
+
+extension FetchResponse {
+  public var hadQuorum: Bool { header("Consistency")?.hasPrefix("one") != true }
 }
 
 /// An account with one profile, to which everything may be shown.
@@ -121,7 +127,7 @@ extension WorkloadClient {
     if response.status == 500 { runner.fail("\(method.rawValue) \(path) is answered 500: \(json.text)") }
     return ServiceAnswer(
       status: response.status, json: json,
-      span: Span(began: began, ended: world.clock.now.nanoseconds, node: node))
+      span: Span(began: began, ended: world.clock.now.nanoseconds, node: node), hadQuorum: response.hadQuorum)
   }
 
   /// Asks a node until it answers, or any until one does: for the last check.

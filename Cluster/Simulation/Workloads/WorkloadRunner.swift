@@ -33,6 +33,8 @@ public final class WorkloadRunner {
   public static let purgeWorkload = "purges"
   /// The workload whose datacenters are far apart.
   public static let hotRowWorkload = "hotRow"
+  /// The workload that tells which nodes batch its streams.
+  public static let streamWorkload = "streams"
   /// Those that any simulated run may have.
   public static var usualWorkloads: [String] { workloadTypes.filter { $0.oneRunIn == 1 }.map { $0.name } }
 
@@ -51,6 +53,8 @@ public final class WorkloadRunner {
   public internal(set) var problems: [String] = []
   /// A batch is on its way to this node.
   public var onBatchSent: ((_ node: Int) -> Void)?
+  /// A heartbeat is on its way, for a stream that this node batches. A late one's lease is about to end.
+  public var onHeartbeatSent: ((_ node: Int, _ isLate: Bool) -> Void)?
   /// Whether any node knows of ranges that pass to another.
   public var areRangesMoving: () -> Bool = { false }
   private(set) var isStopped = false

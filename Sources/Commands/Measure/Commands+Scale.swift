@@ -20,9 +20,11 @@ extension Command {
           seed,
         ], notes: "Half of the viewers watch one title. All play for a minute.", simulateScale),
       reporting(
-        ["sim", "streams"], "Counts what a minute of one stream costs three datacenters.",
+        ["sim", "streams"], "Counts what a minute of one stream costs a cluster.",
         options: [
-          OptionRule(name: "--viewers", value: "N", help: "Viewers for each of the nine nodes (default: 200)."),
+          OptionRule(
+            name: "--nodes", value: "N", help: "The nodes of one datacenter (default: three datacenters of 3)."),
+          OptionRule(name: "--viewers", value: "N", help: "Viewers for each node (default: 200)."),
           OptionRule(name: "--minutes", value: "N", help: "How long is counted (default: 10)."), seed,
         ],
         notes: """
@@ -70,17 +72,22 @@ extension Command {
   }
 
   private static func simulateStreams(_ arguments: Arguments) throws -> CommandResult {
+    let nodes = arguments.has("--nodes") ? try arguments.integer("--nodes", in: 3...ScaleRun.maxNodes, default: 3) : nil
     let run = StreamMinuteRun(
-      viewersPerNode: try arguments.integer("--viewers", in: 1...2_000, default: 200), seed: try seed(arguments))
+      nodes: nodes, viewersPerNode: try arguments.integer("--viewers", in: 1...2_000, default: 200),
+      seed: try seed(arguments))
     let (figures, problems) = run.run(minutes: try arguments.integer("--minutes", in: 1...120, default: 10))
     guard problems.isEmpty else { throw CommandFailure("the run has failed: \(problems[0])") }
     func text(_ name: String) -> String { figures[name]?.text ?? "0" }
+    func heartbeat(_ name: String) -> String { figures["heartbeat"]?[name]?.text ?? "0" }
     return CommandResult(
       figures,
       lines: [
         "for each stream and minute:", "  \(text("operations")) replica operations",
         "  \(text("bytes_between_datacenters")) bytes between datacenters",
         "  \(text("refreshes")) token refreshes, \(text("steering_requests")) steering requests",
+        "for each heartbeat:", "  \(heartbeat("operations")) replica operations",
+        "  \(heartbeat("messages")) messages between nodes",
       ])
   }
 

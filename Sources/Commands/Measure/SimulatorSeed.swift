@@ -101,7 +101,7 @@ struct SimulatorSeed {
       if names.count > 1, let scenario = names.first(where: scenarios.contains) {
         throw UsageFailure(message: "the workload \(scenario) runs alone: remove the others")
       }
-      add("--workloads", list) { $0.workloads = names }
+      add("--workloads", list) { $0.use(workloads: names) }
     }
     if let list = arguments.text("--faults") {
       let kinds = try list.split(separator: ",").map(String.init).filter { $0 != "none" }.map { name in

@@ -1,6 +1,7 @@
 // A load balancer with active health checks, as the supplied HAProxy file sets one up.
 
 import Base
+import Workloads
 import World
 
 struct ViewerRequest {
@@ -15,6 +16,7 @@ struct ViewerAnswer {
   /// 0 if there was none.
   var status = 0
   var json = JSON.null
+  var hadQuorum = false
 
   var isSuccess: Bool { (200..<300).contains(status) }
   /// Whether another try may do better.
@@ -26,14 +28,16 @@ final class SimulatedBalancer {
   private static let maxFailedChecks = 2
 
   let addresses: [String]
+  private let keepsAffinity: Bool
   private let world: World
   /// By node, in a row.
   private var failedQuorumChecks: [Int]
   private var failedReadyChecks: [Int]
   private var turn = 0
 
-  init(addresses: [String], world: World) {
+  init(addresses: [String], keepsAffinity: Bool, world: World) {
     self.addresses = addresses
+    self.keepsAffinity = keepsAffinity
     self.world = world
     failedQuorumChecks = addresses.map { _ in 0 }
     failedReadyChecks = failedQuorumChecks
@@ -49,13 +53,13 @@ final class SimulatedBalancer {
     failedReadyChecks[node] = isReady ? 0 : failedReadyChecks[node] + 1
   }
 
-  /// - Parameter affinity: a heartbeat's, which chooses its node; nil for round robin.
+  /// - Parameter affinity: a heartbeat's or a start's, which chooses its node; nil for round robin.
   func send(_ request: ViewerRequest, affinity: Int? = nil) async -> ViewerAnswer {
     var nodes = addresses.indices.filter { failedQuorumChecks[$0] < Self.maxFailedChecks }
     let hasQuorum = !nodes.isEmpty
     if !hasQuorum { nodes = addresses.indices.filter { failedReadyChecks[$0] < Self.maxFailedChecks } }
     guard !nodes.isEmpty else { return ViewerAnswer(status: 503) }
-    if let affinity, hasQuorum { return await send(request, to: nodes[affinity % nodes.count]) }
+    if let affinity, hasQuorum, keepsAffinity { return await send(request, to: nodes[affinity % nodes.count]) }
     turn += 1
     var answer = ViewerAnswer(status: 503)
     for place in turn..<turn + (affinity == nil ? 1 : nodes.count) where answer.status == 503 {
@@ -72,6 +76,7 @@ final class SimulatedBalancer {
       request.method, "http://\(addresses[node]):8080\(request.path)", headers: headers,
       body: .bytes(request.body?.utf8 ?? []), timeout: request.timeout)
     guard let response = try? await world.fetch.send(fetch) else { return ViewerAnswer() }
-    return ViewerAnswer(status: response.status, json: (try? JSON(parsing: response.body)) ?? .null)
+    let json = (try? JSON(parsing: response.body)) ?? .null
+    return ViewerAnswer(status: response.status, json: json, hadQuorum: response.hadQuorum)
   }
 }

@@ -3,6 +3,7 @@
 
 import Base
 import Checkers
+import Workloads
 import World
 
 final class SimulatedViewer {
@@ -12,6 +13,7 @@ final class SimulatedViewer {
     /// The parts of a media URL after /media/, of which the first is the pass.
     var path: [Substring]
     var renewedAt: Double
+    var unsentEvents: [RebufferEvent] = []
   }
 
   enum Revocation {
@@ -38,6 +40,8 @@ final class SimulatedViewer {
   private var nextHeartbeat = 0.0
   /// From the last acknowledged report to the last one that was sent.
   private var positions: ClosedRange<Int64> = 0...0
+  /// The last report that a quorum has acknowledged.
+  private var quorumPosition: Int64 = 0
   private var probes = 0
 
   init(_ account: ViewerAccount, in run: ViewerRun) {
@@ -62,6 +66,7 @@ final class SimulatedViewer {
     guard revocation == nil, now >= nextHeartbeat else { return }
     nextHeartbeat = now + Self.heartbeatSeconds
     await heartbeat()
+    if run.oneIn(5) { await resumeElsewhere() }
   }
 
   /// A segment is asked for as a cache does it, which passes the same gate as its bytes.
@@ -90,6 +95,29 @@ final class SimulatedViewer {
     }
   }
 
+  /// - Parameter stored: its row of `bookmarks`, once it has been silent for a while.
+  func checkBookmark(_ stored: Int64) -> String? {
+    revocation != nil || positions.contains(stored) ? nil : "a bookmark is at \(stored) ms, not within \(positions)"
+  }
+
+  /// The account's tablet asks any node for the film, even one that the balancer avoids.
+  func resumeElsewhere() async {
+    guard revocation == nil else { return }
+    let oldest = quorumPosition
+    var request = manifestRequest(device: .object(["type": "tablet"]))
+    request.token = account.ownerToken(now: run.world.clock.wallSeconds)
+    checkResume(await run.balancer.send(request, to: run.anyNode), oldest: oldest)
+  }
+
+  /// - Parameter oldest: `quorumPosition` when the manifest was requested.
+  private func checkResume(_ manifest: ViewerAnswer, oldest: Int64) {
+    guard manifest.hadQuorum, let found = manifest.json["bookmarks"]?["resume_position_ms"]?.integer else { return }
+    if oldest > 0 { run.resumes += 1 }
+    if !(oldest...positions.upperBound).contains(found) {
+      run.history.fail("a film resumes at \(found) ms, not within \(oldest...positions.upperBound)", at: now)
+    }
+  }
+
   // MARK: Actions
 
   private func refresh() async {
@@ -108,11 +136,10 @@ final class SimulatedViewer {
   private func start() async -> JSON {
     // The old film ends even if the new one is refused, because the outcome of a try may be unknown.
     stream = nil
-    let body = JSON.object([
-      "video_id": .string(account.title), "profile_id": .string("\(account.profile)"),
-      "device": .object(["type": "web"]),
-    ])
-    let manifest = await ask(.start, ViewerRequest(method: .post, path: "/api/v1/playback/manifest", body: body)).json
+    let oldest = quorumPosition
+    let answer = await ask(.start, manifestRequest(device: .object(["type": "web"])))
+    checkResume(answer, oldest: oldest)
+    let manifest = answer.json
     guard let id = manifest["playback_session_id"], let url = manifest["manifests"]?["hls"]?.string else {
       return .null
     }
@@ -122,14 +149,27 @@ final class SimulatedViewer {
     return manifest
   }
 
+  private func manifestRequest(device: JSON) -> ViewerRequest {
+    let body = JSON.object([
+      "video_id": .string(account.title), "profile_id": .string("\(account.profile)"), "device": device,
+    ])
+    return ViewerRequest(method: .post, path: "/api/v1/playback/manifest", body: body)
+  }
+
   private func heartbeat(reportsPosition: Bool = true) async {
     guard let id = stream?.id else { return }
     let position = Int64(now * 1000)
-    if reportsPosition { positions = positions.lowerBound...position }
+    if reportsPosition {
+      positions = positions.lowerBound...position
+      stream?.unsentEvents.append(RebufferEvent(run.events.send(), clock: run.world.clock))
+    }
+    let events = stream?.unsentEvents ?? []
+    let began = run.world.clock.now.nanoseconds
     let body = JSON.present([
       "profile_id": .string("\(account.profile)"), "video_id": .string(account.title), "playback_session_id": id,
       "lease": stream?.lease, "position_ms": reportsPosition ? .integer(position) : nil,
-      "reported_at_ms": .integer(run.world.clock.wallMilliseconds),
+      "reported_at_ms": .integer(run.world.clock.wallMilliseconds), "device_type": "web",
+      "events": .array(events.map(\.json)),
     ])
     let answer = await ask(.heartbeat, ViewerRequest(method: .put, path: "/api/v1/playback/heartbeat", body: body))
     guard stream?.id == id else { return }
@@ -140,7 +180,15 @@ final class SimulatedViewer {
       stream = nil
     }
     guard let pass = answer.json["media_pass"]?.string else { return }
-    if reportsPosition, answer.json["position_problem"] == nil { positions = position...position }
+    if reportsPosition, answer.json["position_problem"] == nil {
+      positions = position...position
+      if answer.hadQuorum { quorumPosition = position }
+    }
+    if answer.json["events_problem"] == nil {
+      let span = Span(began: began, ended: run.world.clock.now.nanoseconds, node: 0)
+      for event in events { run.events.acknowledged(event.number, span, hadQuorum: answer.hadQuorum) }
+      stream?.unsentEvents = []
+    }
     stream?.lease = answer.json["lease"]
     stream?.renewedAt = now
     // Native players cannot change their URLs.
@@ -182,7 +230,7 @@ final class SimulatedViewer {
     let began = now
     let answer =
       revocation == nil
-      ? await run.balancer.send(request, affinity: action == .heartbeat ? account.number : nil)
+      ? await run.balancer.send(request, affinity: [.start, .heartbeat].contains(action) ? account.number : nil)
       : await run.balancer.send(request, to: probes % run.balancer.addresses.count)
     guard answer.isSuccess, action != .browse else { return answer }
     let isLimited = ViewerAccount.isLimited(answer.json["access_token"]?.string ?? "", now: run.world.clock.wallSeconds)

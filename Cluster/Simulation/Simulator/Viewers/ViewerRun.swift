@@ -16,11 +16,15 @@ public final class ViewerRun {
   static let passSeconds = 50
   private static let viewerCount = 8
   private static let calmSeconds = 25.0
+  /// For a dead node's journal to be replayed, and for events to be summed.
+  private static let catchUpSeconds = 420.0
 
   let balancer: SimulatedBalancer
   let allowsStarts: Bool
   var history: ViewerHistory
+  var events = EventHistory()
   var actions = 0
+  var resumes = 0
   private let site: OperatedCluster
   private let faults: [ViewerFault]
   private var viewers: [SimulatedViewer] = []
@@ -32,6 +36,7 @@ public final class ViewerRun {
     var random = SeededGenerator(seed: ~seed)
     var swarm = Swarm()
     swarm.workloads = [Self.name]
+    swarm.secondsBeforeHour = 30 + Int(seed % 90)
     let stressesStorage = random.oneIn(3)
     report = RunReport(seed: seed, swarm: swarm)
     let cluster = SimulatedCluster(seed: seed, swarm: swarm)
@@ -49,7 +54,8 @@ public final class ViewerRun {
     allowsStarts = playback.allowsOutageStarts
     history = ViewerHistory(graceSeconds: Double(playback.outageGraceSeconds), allowsStarts: allowsStarts)
     site = OperatedCluster(cluster)
-    balancer = SimulatedBalancer(addresses: cluster.hosts.map(\.address), world: site.terminal.world)
+    balancer = SimulatedBalancer(
+      addresses: cluster.hosts.map(\.address), keepsAffinity: seed % 5 > 1, world: site.terminal.world)
     // Any twelve seeds in a row have each kind.
     let kinds = ViewerFault.allCases
     faults = [kinds[Int(seed % UInt64(kinds.count))], kinds[random.below(kinds.count)]]
@@ -60,6 +66,8 @@ public final class ViewerRun {
   var now: Double { Double(cluster.simulation.now) / 1e9 }
   private var cluster: SimulatedCluster { site.cluster }
 
+  var anyNode: Int { random.below(cluster.hosts.count) }
+
   func oneIn(_ count: Int) -> Bool { random.oneIn(count) }
 
   public func run() -> RunReport {
@@ -67,11 +75,13 @@ public final class ViewerRun {
       try prepare()
       watch()
       try check()
+      checkStored()
     } catch { report.problems.append((error as? OperatorFailure)?.text ?? "\(error)") }
     report.problems += history.summary + cluster.problems
     report.counters.operations = actions
     report.faults = history.faults.count
     report.figures = faults.map { "\($0)" }.joined(separator: ",") + (allowsStarts ? " with outage starts" : "")
+    report.figures += ", resumes \(resumes) events \(events.count)"
     report.virtualSeconds = now
     report.hash = cluster.hash
     site.switchOff()
@@ -124,11 +134,21 @@ public final class ViewerRun {
     history.faults.append(.init("\(fault) of node \(node + 1)", now...end, isOutage: fault.isOutage))
     cluster.log.info("a fault begins", ["fault": "\(fault)", "node": cluster.hosts[node].address])
     fault.begin(on: cluster.hosts[node], of: cluster, seconds: seconds)
+    resumeElsewhere()
     cluster.run(seconds: 10)
     if !fault.isOutage { revoke(viewer, through: (node + 1) % cluster.hosts.count) }
     cluster.run(seconds: max(0, end - now))
     ViewerFault.endAll(in: cluster)
     cluster.run(seconds: Self.calmSeconds)
+  }
+
+  /// Each viewer's tablet, at some time in the first seconds of a fault.
+  private func resumeElsewhere() {
+    for viewer in viewers {
+      site.terminal.schedule(after: Int64(random.below(8_000)) * 1_000_000) { [self] in
+        world.spawner.spawn { await viewer.resumeElsewhere() }
+      }
+    }
   }
 
   /// The node stays up in every view, so it runs requests that their clients have already repeated elsewhere.
@@ -162,6 +182,26 @@ public final class ViewerRun {
       let count = try ask(.get, "/api/v1/billing/documents", as: viewer.account)["documents"]?.array?.count ?? 0
       if count != 1 { history.fail("a subscriber was charged \(count) times on the first day", at: now) }
     }
+  }
+
+  private func checkStored() {
+    let deadline = now + Self.catchUpSeconds
+    while !storedProblems.isEmpty {
+      guard now < deadline else { return storedProblems.forEach { history.fail($0, at: now) } }
+      cluster.run(seconds: 3)
+    }
+  }
+
+  private var storedProblems: [String] {
+    func numbers(_ column: String, from rows: String) -> [Int64] {
+      (site.execute(["SELECT toJson(\(column)) FROM marquee.\(rows)"])[0] ?? []).compactMap { Int64($0) }
+    }
+    let bookmarks = viewers.map {
+      $0.checkBookmark(numbers("position_ms", from: "bookmarks WHERE profile_id = \($0.account.profile)").first ?? 0)
+    }
+    let counted = Int(numbers("rebuffers", from: "playback_quality").reduce(0, +))
+    let stored = numbers("sequence", from: "playback_events")
+    return (bookmarks + [events.check(stored: stored), events.check(counted: counted, isFinal: true)]).compactMap { $0 }
   }
 
   @discardableResult

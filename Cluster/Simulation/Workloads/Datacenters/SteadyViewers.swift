@@ -25,8 +25,12 @@ public final class SteadyViewers {
     }
   }
 
+  public static let heartbeatSeconds = 20
+  /// Starts are spread over so long, or the rows that are written every few minutes would come in waves.
+  public static let startSeconds = 240
+  /// Past the point where a viewing is counted for the charts, which happens once.
+  private static let firstPositionSeconds = 600
   private static let titles = (0..<23).map { "film-\($0)" }
-  private static let heartbeatSeconds = 20
   /// The devices' access tokens are up to this old, so that any period has its share of refreshes.
   private static let maxTokenAgeSeconds = 3900
   private static let insertsAtOnce = 256
@@ -66,11 +70,13 @@ public final class SteadyViewers {
     if await spawner.concurrently(shares).contains(false) { runner.fail("the accounts cannot be created") }
   }
 
-  /// All start within a heartbeat's interval, and play until their process ends.
+  /// All start within `startSeconds`, and play until their process ends.
   public func start() {
     for (index, device) in devices.enumerated() {
+      // At random, since even gaps would bring each node's heartbeats in step.
+      let delay = Duration.milliseconds(runner.random.below(1_000 * Self.startSeconds))
       spawner.spawn {
-        try? await self.spawner.sleep(.seconds(Self.heartbeatSeconds) * index / self.devices.count)
+        try? await self.spawner.sleep(delay)
         await self.play(on: device, tokenAgeSeconds: Self.maxTokenAgeSeconds * index / self.devices.count)
       }
     }
@@ -100,7 +106,8 @@ public final class SteadyViewers {
     let hasEvent = beat.isMultiple(of: 3)
     let body = JSON.present([
       "playback_session_id": device.stream, "lease": device.lease,
-      "position_ms": .integer(Int64(1000 * Self.heartbeatSeconds * beat)), "device_type": hasEvent ? "web" : nil,
+      "position_ms": .integer(Int64(1000 * (Self.firstPositionSeconds + Self.heartbeatSeconds * beat))),
+      "device_type": hasEvent ? "web" : nil,
       "events": hasEvent ? .array([event]) : nil,
     ])
     return body.members ?? []

@@ -43,6 +43,52 @@ import Testing
     #expect(problem(history, 1) == nil)
     #expect(problem(history, 0) != nil)
   }
+
+  @Test func aResumeIsOwedTheLastReportOfAQuorumInItsDatacenter() {
+    var history = history(true, true)
+    history.suffered(.processEnded(node: 0), at: 250)
+    #expect(history.checkResume(key, 2) { _ in true } == nil)
+    #expect(history.checkResume(key, 1) { _ in true } != nil)
+    #expect(history.checkResume(key, 1) { _ in false } == nil)
+  }
+
+  @Test func aReportThatOneReplicaTookIsOwedOnlyAfterHealing() {
+    var history = history(true, nil)
+    history.answered(key, Span(began: 200, ended: 250, node: 0), isAcknowledged: true, hadQuorum: false)
+    #expect(history.checkResume(key, 1) { _ in true } == nil)
+    #expect(history.checkStored(key, 1) != nil)
+  }
+
+  @Test func aPowerFailureExcusesOnlyTheLastReports() {
+    var history = history(true, true)
+    history.suffered(.powerLost(datacenter: 0, reach: 80), at: 260)
+    #expect(history.checkStored(key, 1) == nil)
+    #expect(history.checkStored(key, 0) != nil)
+  }
+}
+
+@Suite struct EventHistoryTests {
+  /// Event 0 is acknowledged, and event 1 is not.
+  let history = {
+    var history = EventHistory()
+    let events = [history.send(), history.send()]
+    history.acknowledged(events[0], Span(began: 0, ended: 10, node: 0), hadQuorum: true)
+    return history
+  }()
+
+  @Test func anAcknowledgedEventIsStoredOnce() {
+    #expect(history.check(stored: [0]) == nil)
+    #expect(history.check(stored: [0, 1]) == nil)
+    #expect(history.check(stored: [1]) == "acknowledged events are lost: [0]")
+    #expect(history.check(stored: [0, 0]) == "1 events are stored twice")
+  }
+
+  @Test func sumsMayLagButNeverExceed() {
+    #expect(history.check(counted: 0, isFinal: false) == nil)
+    #expect(history.check(counted: 0, isFinal: true) != nil)
+    #expect(history.check(counted: 2, isFinal: true) == nil)
+    #expect(history.check(counted: 3, isFinal: false) != nil)
+  }
 }
 
 @Suite struct JobHistoryTests {
