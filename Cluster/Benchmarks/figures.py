@@ -12,19 +12,16 @@ import datetime
 import json
 import os
 import re
-import statistics
 import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
-import cluster as harness
 import counts
 import figure_tables
 import large
 import pairs
 import scale
-import streaming
 from bars import Bar, run_benchmark
 from cluster import expect
 from scale_runs import run_real
@@ -64,12 +61,9 @@ def services(directory: Path, peers: str) -> Json:
     subprocess.run([*command, "--only", "frame", "search", "home", "playback"], check=False)
     expect(file.exists(), "the services' benchmark has failed")
     scale.write_costs(file, {nodes: run_real(directory, nodes, with_viewers=True) for nodes in scale.FITTED}, file)
-    with streaming.playing(directory / "streams", harness.MARQUEE, harness.NETWORK, nodes=3, rate=0) as stream:
-        audience = stream.audience
-        intervals = {"steering": audience.steering_seconds, "refresh": 60 * audience.refresh_minutes}
-        minutes = [stream.minute_us() for _ in range(3 * streaming.MINUTES)][streaming.MINUTES :]
-    costs: Json = json.loads(file.read_text())
-    return costs | {"interval_s": intervals, "stream_minute_cpu_us": round(statistics.mean(minutes))}
+    # What `Tools/bench --size` has recorded stays.
+    costs: Json = json.loads(figure_tables.FILES["services"].read_text()) | json.loads(file.read_text())
+    return costs
 
 
 def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:

@@ -8,13 +8,17 @@ from pathlib import Path
 import cluster as harness
 import large
 import last_release
-import streaming
 from bars import Bar, run_benchmark
+from paced_client import PacedClient
+from players import Playback, add_players, expect_no_failures
+from sample_service import running
+from streaming import publish_titles
 
 NETWORK = "127.0.1"
 # Enough for compactions, and for reads that miss the caches.
 LARGE_ROWS = 300_000
-STREAM_MINUTES = 6
+STREAMS = 4_000
+STREAM_SECONDS = 200
 
 
 def load_one_node(directory: Path, peers: str) -> None:
@@ -31,9 +35,12 @@ def load_three_nodes(directory: Path, peers: str) -> None:
     with last_release.running(directory / "quorum", peers, harness.MARQUEE, NETWORK) as side:
         for script, function, operations in last_release.WORKLOADS.values():
             side.cpu_seconds(script, function, 0, operations // 5)
-    with streaming.playing(directory / "streams", harness.MARQUEE, NETWORK, nodes=3, rate=0) as streams:
-        for _ in range(STREAM_MINUTES):
-            streams.minute_us()
+    with running(directory / "streams", harness.MARQUEE, NETWORK) as service:
+        players = add_players(service, STREAMS, publish_titles())
+        playback = Playback(players, service.hosts, PacedClient(), is_round_robin=False)
+        with playback.running() as sleep:
+            sleep(STREAM_SECONDS)
+        expect_no_failures("streams", playback.client.results)
 
 
 def load(directory: Path) -> list[Bar]:
