@@ -103,6 +103,15 @@ public struct BearerTokens: Sendable {
   public func verify(
     _ token: String, audiences: [String] = [Self.apiAudience], nowSeconds: Int64, graceSeconds: Int64 = 0
   ) throws(BearerFailure) -> BearerClaims {
+    let claims = try verifyIgnoringTime(token, audiences: audiences)
+    guard nowSeconds - graceSeconds < claims.expiresAt else { throw .expired }
+    let latest = nowSeconds.addingReportingOverflow(Self.clockSkewSeconds).partialValue
+    guard claims.issuedAt <= latest, claims.notBefore ?? .min <= latest else { throw .notYetValid }
+    return claims
+  }
+
+  /// As `verify`, also for a token that has expired or is not yet valid.
+  public func verifyIgnoringTime(_ token: String, audiences: [String]) throws(BearerFailure) -> BearerClaims {
     let text = [UInt8](token.utf8)
     guard text.count <= Self.maxTokenBytes else { throw .malformed }
     let parts = text.split(separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
@@ -117,9 +126,6 @@ public struct BearerTokens: Sendable {
 
     let claims = try Self.claims(payload)
     guard audiences.contains(claims.audience) else { throw .wrongAudience }
-    guard nowSeconds - graceSeconds < claims.expiresAt else { throw .expired }
-    let latest = nowSeconds.addingReportingOverflow(Self.clockSkewSeconds).partialValue
-    guard claims.issuedAt <= latest, claims.notBefore ?? .min <= latest else { throw .notYetValid }
     return claims
   }
 

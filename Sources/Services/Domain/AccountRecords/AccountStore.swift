@@ -52,6 +52,11 @@ public final class AccountStore {
     try Self.record(of: await session.read(Self.selectAccount, [.uuid(userID)]))
   }
 
+  /// As `StrongSession.readCommitted`. It is the statement of `lastKnown`, so an external store's outage finds it too.
+  public func readCommitted(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
+    try Self.record(of: await session.readCommitted(SimpleStatement(Self.selectAccount, [.uuid(userID)])))
+  }
+
   /// The account as one replica has it, without the sessions and their streams that this node has heard are ending.
   public func lastKnown(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
     var record = try Self.record(of: await session.atOneReplica(SimpleStatement(Self.selectAccount, [.uuid(userID)])))
@@ -134,8 +139,7 @@ public final class AccountStore {
       }
     }
     // Most accounts have none, and need no consensus round.
-    let rows = try await session.readCommitted(SimpleStatement(Self.selectAccount, [.uuid(userID)]))
-    guard !removals(try Self.record(of: rows)).isEmpty else { return }
+    guard !removals(try await readCommitted(userID)).isEmpty else { return }
     try await change(userID, announcesSignOuts: false, readAhead: nil) { ((), removals($0)) }
   }
 

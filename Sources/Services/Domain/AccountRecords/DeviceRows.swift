@@ -55,7 +55,7 @@ public struct SignIn: Equatable, Sendable, APIListItem {
     field("device", &device, "The device name.")
     field("esn", &esn, "The device's serial number, if it sent one.")
     field("signed_in_at_ms", &createdMilliseconds)
-    field("used_at_ms", &usedMilliseconds)
+    field("used_at_ms", &usedMilliseconds, "The last refresh. A browser's may be up to an hour later.")
     field("is_this", &isCaller, "Whether this is the session making the request.")
   }
 }

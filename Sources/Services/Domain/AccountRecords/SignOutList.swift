@@ -32,6 +32,8 @@ public final class SignOutList {
     var listedAt: Int64
     /// The account has confirmed it, which is final.
     var isEnded = false
+
+    func mayFollow(_ seconds: Int64) -> Bool { seconds <= listedAt + SignOutList.overlapSeconds }
   }
 
   private let session: Session
@@ -91,8 +93,8 @@ public final class SignOutList {
     let entry = entries.get(token.sessionID)
     if entry?.isEnded == true { return true }
     // A token that was issued well after the entry shows that the sign-out failed.
-    let isListed = entry.map { token.issuedAt <= $0.listedAt + Self.overlapSeconds } ?? false
-    if !isListed, !isChange, covers(token) { return false }
+    let isListed = entry?.mayFollow(token.issuedAt) == true
+    if !isListed, !isChange, covers(since: token.issuedAt) { return false }
     // Without the request's context: this read says nothing about how consistent the answer's data is.
     var options = SessionOptions(consistency: .serial, context: nil)
     options.deadline = clock.now + .seconds(isChange || isListed ? 5 : 1)
@@ -116,7 +118,12 @@ public final class SignOutList {
 
   func isListed(_ sessionID: UUID) -> Bool { entries.get(sessionID) != nil }
 
-  private func covers(_ token: SessionToken) -> Bool { token.issuedAt >= coveredSince && follower.current != nil }
+  /// False if this node can vouch that no sign-out of the session has begun since then, in seconds since 1970.
+  public func mayHaveListed(_ sessionID: UUID, since seconds: Int64) -> Bool {
+    entries.get(sessionID)?.mayFollow(seconds) == true || !covers(since: seconds)
+  }
+
+  private func covers(since seconds: Int64) -> Bool { seconds >= coveredSince && follower.current != nil }
 
   private func list(_ sessionID: UUID, isEnded: Bool = false) {
     let entry = Entry(listedAt: clock.wallSeconds, isEnded: isEnded || entries.get(sessionID)?.isEnded == true)

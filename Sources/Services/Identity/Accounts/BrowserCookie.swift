@@ -8,9 +8,11 @@ struct BrowserCookie {
 
   /// Empty if the request has none.
   func value(in request: WebRequest) -> String {
-    let prefix = "\(name)="
-    let cookies = (request.head.value(of: "cookie") ?? "").split(separator: ";").map { $0.drop(while: \.isWhitespace) }
-    return cookies.first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) } ?? ""
+    let prefix = Array("\(name)=".utf8)
+    let header = Array((request.head.value(of: "cookie") ?? "").utf8)
+    let cookies = header.split(separator: UInt8(ascii: ";")).map { $0.drop { $0 <= UInt8(ascii: " ") } }
+    guard let cookie = cookies.first(where: { $0.starts(with: prefix) }) else { return "" }
+    return String(decoding: cookie.dropFirst(prefix.count), as: UTF8.self)
   }
 
   func set(_ value: String, seconds: Int64, in response: inout WebResponse, to request: WebRequest) {

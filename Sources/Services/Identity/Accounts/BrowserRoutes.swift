@@ -22,10 +22,10 @@ struct BrowserRoutes {
 
   var routes: [Route] {
     [
-      cookieRoute("accounts", "browserSignUp", like: "/api/v1/accounts", .request(SignUpRequest.self)) { request in
+      signInRoute("accounts", "browserSignUp", like: "/api/v1/accounts", .request(SignUpRequest.self)) { request in
         try await registration.signUp(SignUpRequest(request: request.json), request.ids, from: request.place)
       },
-      cookieRoute("sessions", "browserSignIn", like: "/api/v1/sessions", .request(SignInRequest.self)) { request in
+      signInRoute("sessions", "browserSignIn", like: "/api/v1/sessions", .request(SignInRequest.self)) { request in
         try await registration.signIn(SignInRequest(request: request.json), request.ids, from: request.place)
       },
       cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", .freeForm, priority: .streaming) {
@@ -43,7 +43,7 @@ struct BrowserRoutes {
         let code = try await byCode.begin(Device(request: request.json), from: request.place)
         return WebResponse(DeviceAuthorization(code, origin: request.arrival.origin))
       },
-      cookieRoute("device-sessions", "browserSignInByCode", like: "/api/v1/oauth/token", .request(DevicePoll.self)) {
+      signInRoute("device-sessions", "browserSignInByCode", like: "/api/v1/oauth/token", .request(DevicePoll.self)) {
         try await byCode.poll(DevicePoll(request: $0.json).code, $0.ids, from: $0.place)
       },
       Route(
@@ -58,6 +58,22 @@ struct BrowserRoutes {
         return response
       },
     ]
+  }
+
+  private func signInRoute(
+    _ name: String, _ operation: String, like other: String, _ body: RouteBody,
+    _ signIn: @escaping (WebRequest) async throws -> SignedIn
+  ) -> Route {
+    cookieRoute(name, operation, like: other, body) { request in
+      let signedIn = try await signIn(request)
+      // The session of a replaced cookie would keep its downloads, although the browser can no longer use it.
+      if let replaced = sessions.tokens?.read(Self.cookie.value(in: request), nowSeconds: sessions.clock.wallSeconds),
+        replaced.sessionID != signedIn.session.sessionID
+      {
+        try? await sessions.signOut(replaced.sessionID, of: replaced.userID)
+      }
+      return signedIn
+    }
   }
 
   private func cookieRoute(
@@ -75,12 +91,6 @@ struct BrowserRoutes {
     ) { request in
       try request.checkOrigin()
       let entered = try await enter(request)
-      // The session of a replaced cookie would keep its downloads, although the browser can no longer use it.
-      if let replaced = sessions.tokens?.read(Self.cookie.value(in: request), nowSeconds: sessions.clock.wallSeconds),
-        replaced.sessionID != entered.session.sessionID
-      {
-        try? await sessions.signOut(replaced.sessionID, of: replaced.userID)
-      }
       var response = WebResponse(entered.session)
       Self.cookie.set(entered.refreshToken, seconds: SessionTokens.refreshSeconds, in: &response, to: request)
       return response

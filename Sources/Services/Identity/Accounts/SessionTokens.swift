@@ -37,10 +37,7 @@ struct SessionTokens {
 
   /// Nil for what is no refresh token of this cluster, whatever its time. One from the future only shows a wrong clock.
   func read(_ token: String, nowSeconds: Int64) -> Refresh? {
-    guard
-      let payload = token.utf8.split(separator: UInt8(ascii: ".")).dropFirst().first.flatMap({ Base64URL.decode($0) }),
-      let issuedAt = (try? JSON(parsing: payload))?["iat"]?.integer,
-      let claims = try? bearerTokens.verify(token, audiences: [Self.refreshAudience], nowSeconds: issuedAt),
+    guard let claims = try? bearerTokens.verifyIgnoringTime(token, audiences: [Self.refreshAudience]),
       let userID = UUID(claims.subject), let sessionID = claims.sessionID, let turn = claims.id.flatMap({ Int64($0) })
     else { return nil }
     return Refresh(userID: userID, sessionID: sessionID, turn: turn, isExpired: nowSeconds >= claims.expiresAt)

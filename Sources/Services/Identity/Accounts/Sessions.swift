@@ -12,6 +12,8 @@ struct Sessions {
   private static let maxSignIns = 30
   /// Retries this soon get the same successor, since the first response may still arrive.
   private static let sameSuccessorMilliseconds: Int64 = 60_000
+  /// How far the stored time of a session's last use may lag.
+  private static let useIntervalMilliseconds: Int64 = 3_600_000
 
   let store: AccountStore
   let tokens: SessionTokens?
@@ -22,7 +24,7 @@ struct Sessions {
 
   var retentionRule: RetentionRule {
     RetentionRule(AccountStore.tables[0], key: "user_id", days: SessionTokens.refreshSeconds / 86_400) {
-      try await store.removeSignIns(of: $0, unusedSince: $1)
+      try await store.removeSignIns(of: $0, unusedSince: $1 - Self.useIntervalMilliseconds)
     }
   }
 
@@ -110,34 +112,53 @@ struct Sessions {
 
   private func use(_ shown: SessionTokens.Refresh, isRotated: Bool) async throws -> SignIn {
     let now = clock.wallMilliseconds
-    let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
-      guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
-      signIn = await rest.applied(to: signIn, in: record)
-      // The request may have waited at a paused node while its device went on elsewhere.
-      let isAbandoned = RequestContext.current?.hasClientLeft == true
-      let mayVoid = level().allows(.refreshRetries)
-      // Only this session has issued that turn, so the stored one has gone back in time, as in a restore.
-      if shown.turn > signIn.turn {
-        signIn.turn = shown.turn
-        signIn.previousTurn = shown.turn - 1
-      }
-      if shown.turn == signIn.previousTurn {
-        let isLate = now >= signIn.usedMilliseconds + Self.sameSuccessorMilliseconds
-        guard isLate, mayVoid, !isAbandoned else { return (signIn, []) }
-        signIn.turn += 1
-      } else if shown.turn != signIn.turn {
-        return (nil, isAbandoned ? [] : AccountStore.remove(signIn, record, of: shown.userID))
-      } else if isRotated, !isAbandoned {
-        signIn.previousTurn = signIn.turn
-        signIn.turn += 1
-      } else if mayVoid {
-        signIn.previousTurn = 0
-      }
-      signIn.usedMilliseconds = now
-      return (signIn, [AccountStore.put(signIn, of: shown.userID)])
+    if !isRotated {
+      // Only a serial read may refuse a token or lead to a change.
+      let committed = try await store.readCommitted(shown.userID)
+      let (signIn, changes) = await decide(shown, isRotated: false, in: committed, now: now)
+      if let signIn, changes.isEmpty { return signIn }
     }
+    let signIn = try await store.change(shown.userID) { await decide(shown, isRotated: isRotated, in: $0, now: now) }
     guard let signIn else { throw AccountFailure.signedOut }
     return signIn
+  }
+
+  /// - Returns: the session after this refresh, or nil if the token is refused; and what must be written for that.
+  private func decide(_ shown: SessionTokens.Refresh, isRotated: Bool, in record: AccountRecord, now: Int64) async
+    -> (SignIn?, [SimpleStatement])
+  {
+    guard let stored = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
+    var signIn = await rest.applied(to: stored, in: record)
+    // The request may have waited at a paused node while its device went on elsewhere.
+    let isAbandoned = RequestContext.current?.hasClientLeft == true
+    let mayVoid = level().allows(.refreshRetries)
+    // Only this session has issued that turn, so the stored one has gone back in time, as in a restore.
+    if shown.turn > signIn.turn {
+      signIn.turn = shown.turn
+      signIn.previousTurn = shown.turn - 1
+    }
+    if shown.turn == signIn.previousTurn {
+      let isLate = now >= signIn.usedMilliseconds + Self.sameSuccessorMilliseconds
+      guard isLate, mayVoid, !isAbandoned else { return (signIn, []) }
+      signIn.turn += 1
+    } else if shown.turn != signIn.turn {
+      return (nil, isAbandoned ? [] : AccountStore.remove(signIn, record, of: shown.userID))
+    } else if isRotated, !isAbandoned {
+      signIn.previousTurn = signIn.turn
+      signIn.turn += 1
+    } else if mayVoid {
+      signIn.previousTurn = 0
+    }
+    if signIn == stored, !mustStoreUse(of: stored, now: now) { return (signIn, []) }
+    signIn.usedMilliseconds = now
+    return (signIn, [AccountStore.put(signIn, of: shown.userID)])
+  }
+
+  private func mustStoreUse(of signIn: SignIn, now: Int64) -> Bool {
+    let isDue = abs(now - signIn.usedMilliseconds) >= Self.useIntervalMilliseconds
+    // Nodes take a new access token as proof that an earlier sign-out has failed. The write makes a stalled one fail,
+    // so that it must announce itself again.
+    return isDue || store.signOuts.mayHaveListed(signIn.id, since: signIn.usedMilliseconds / 1000)
   }
 
   /// Records which locked profile, if any, is unlocked on the calling device.

@@ -16,6 +16,8 @@ import Titles
 final class OutageRunner: StatementRunner {
   var age: Duration?
   var failure = QueryFailure.request(.unavailable(.quorum, required: 2, alive: 1))
+  /// Sees each statement, and may answer in the store's place.
+  var intercept: (String, SessionOptions) -> Rows? = { _, _ in nil }
   private let runner: any StatementRunner
 
   init(_ runner: any StatementRunner) { self.runner = runner }
@@ -24,6 +26,7 @@ final class OutageRunner: StatementRunner {
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
+    if let rows = intercept(cql, options) { return completion(.success(rows)) }
     guard age == nil || options.consistency == .one else { return completion(.failure(failure)) }
     runner.run(cql, values, options, for: principal, completion: completion)
   }
