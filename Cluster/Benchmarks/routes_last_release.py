@@ -1,4 +1,4 @@
-"""Manifests, posters, playlists and cold home pages, in turns with the last release.
+"""Manifests, posters, playlists, cold home pages and browsers' refreshes, in turns with the last release.
 
 `Tools/bench --routes --last-release` runs it. Each binary has three nodes.
 $MARQUEE_BINARY and $MARQUEE_LAST_RELEASE name other binaries.
@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 
 import releases
@@ -22,12 +23,15 @@ from http_load import Load
 from metering import Cost, median, settle
 from sample_service import FEATURE, SERIES, History, Service, episode_id, running
 
-PARTS = ["manifests", "posters", "playlists", "home"]
+PARTS = ["manifests", "posters", "playlists", "home", "refreshes"]
 TARGETS_VERSION = "0.5.0"
 MAX_MANIFEST_RATIO = 0.5
 MAX_MANIFEST_STATEMENTS = 7
 MAX_FILE_RATIO = 0.25
 MAX_LONG_HISTORY_RATIO = 3
+MAX_REFRESH_RATIO = 0.25
+# By each browser in a round, so that opening the connections costs little beside them.
+REFRESHES = 4
 USUAL = History(viewings=40, listed=10, ratings=5)
 LONG = History(viewings=1500, listed=300, ratings=600)
 FILMS = 2000
@@ -39,6 +43,7 @@ POSTERS = 88
 # The load generator has one IP address.
 CONFIGURATION = "limits: {http_requests_per_s: 100000}\n"
 COLD_PAGES = re.compile(rb'^marquee_home_pages_total\{made="cold"\} (\d+)', re.MULTILINE)
+LOG_SYNCS = re.compile(rb"^marquee_leveldb_log_syncs_total (\d+)", re.MULTILINE)
 Requests = list[tuple[Client, Call]]
 
 
@@ -190,6 +195,34 @@ def home(sides: list[Side], _: int) -> Iterator[Bar]:
             yield Bar(f"{name}, {LONG.viewings:,} viewings over {USUAL.viewings}", ratio, MAX_LONG_HISTORY_RATIO)
 
 
+def refreshes(sides: list[Side], rounds: int) -> Iterator[Bar]:
+    def page_loads(side: Side) -> Requests:
+        requests = []
+        for client in side.newcomers + side.followers + side.usual + side.long:
+            cookie = {"Cookie": f"marquee_session={side.service.refresh_token(client.profile_id, client.profile_id)}"}
+            call = Call("POST", "browser/refresh", {}, headers=cookie, proof='"access_token"')
+            requests.append((Client(client.number, client.connection.host), call))
+        return requests * REFRESHES
+
+    def log_syncs(side: Side) -> int:
+        """The fewest of any round, since background jobs sync too."""
+        requests = page_loads(side)
+        counts = [side.service.meter.count(LOG_SYNCS)]
+        for _ in range(rounds):
+            side.together(requests)
+            counts.append(side.service.meter.count(LOG_SYNCS))
+        syncs = [after - before for before, after in pairwise(counts)]
+        print(f"{side.service.binary}: log syncs in rounds of {len(requests)} refreshes: {syncs}", flush=True)
+        return min(syncs)
+
+    name = "a browser's refresh"
+    bars, costs = zip(*in_turns(name, sides, rounds, page_loads, MAX_REFRESH_RATIO), strict=True)
+    yield from bars
+    yield Bar(f"{name}, statements", round(max(cost.statements for cost in costs)), 1)
+    syncs, _ = map(log_syncs, sides)
+    yield Bar(f"{name}, log syncs in a round", syncs, 0)
+
+
 def measure(directory: Path, parts: list[str], viewers: int, rounds: int) -> list[Bar]:
     with ExitStack() as stack:
         sides = []
@@ -197,7 +230,7 @@ def measure(directory: Path, parts: list[str], viewers: int, rounds: int) -> lis
             service = running(directory / str(number), binary, f"127.0.{number}", configuration=CONFIGURATION)
             sides.append(prepare(stack.enter_context(service), viewers, parts))
         settle(side.service.meter for side in sides)
-        runs = {"manifests": manifests, "posters": posters, "playlists": playlists, "home": home}
+        runs = {run.__name__: run for run in (manifests, posters, playlists, home, refreshes)}
         return [bar for part in parts for bar in runs[part](sides, rounds)]
 
 

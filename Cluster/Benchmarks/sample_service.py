@@ -136,9 +136,16 @@ class Service:
 
     def token(self, user_id: object, session_id: object) -> str:
         """A device's access token that outlasts the run."""
+        return self.session_token(user_id, session_id, aud="marquee")
+
+    def refresh_token(self, user_id: object, session_id: object) -> str:
+        """A device's first one."""
+        return self.session_token(user_id, session_id, aud="marquee-refresh", jti="1")
+
+    def session_token(self, user_id: object, session_id: object, **more: str) -> str:
         now = int(time.time())
-        claims = {"sub": str(user_id), "sid": str(session_id), "aud": "marquee", "iat": now, "exp": now + 86_400}
-        return str(viewers.signed(claims, self.secret))
+        claims = {"sub": str(user_id), "sid": str(session_id), "iat": now, "exp": now + 86_400}
+        return str(viewers.signed(claims | more, self.secret))
 
     def insert(self, statement: str, rows: Iterable[Row]) -> None:
         self.select()
@@ -222,7 +229,7 @@ class Service:
         """Each is an account's ID and a session's."""
         self.insert(
             "INSERT INTO marquee_strong.accounts (user_id, kind, id, device, turn, created_at, used_at)"
-            " VALUES (?, 'session', ?, 'TV', 0, toTimestamp(now()), toTimestamp(now()))",
+            " VALUES (?, 'session', ?, 'TV', 1, toTimestamp(now()), toTimestamp(now()))",
             sessions,
         )
 
