@@ -45,7 +45,8 @@ extension EngineOwner {
     let facts = NodeFacts(
       settings: [:], indexes: { [] }, ipAddress: \.address, driverAddress: \.address, schemaVersion: { _ in nil },
       sizeEstimates: { _, _ in [] }, diskBytes: { _ in 0 })
-    return EngineOwner(facts: facts, clockSkew: { nil }, isPersonal: { _ in false }, hashPassword: hashPassword)
+    return EngineOwner(
+      facts: facts, clockSkew: { nil }, isPersonal: { _ in false }, protectedTables: [:], hashPassword: hashPassword)
   }
 }
 

@@ -149,7 +149,7 @@ public final class Node {
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
-      owner: parts.engineOwner(endpoints, membership, personal), clock: world.clock, entropy: world.entropy,
+      owner: parts.engineOwner(endpoints, membership, tables), clock: world.clock, entropy: world.entropy,
       configuration: configuration.engine)
     session = Session(runner: EngineRunner(engine: engine), principal: .service("node"))
     cql = CQLListener(

@@ -194,7 +194,10 @@ final class PartFactory {
 
   // MARK: Queries
 
-  func engineOwner(_ endpoints: MemberEndpoints, _ membership: Membership, _ personal: PersonalTables) -> EngineOwner {
+  func engineOwner(_ endpoints: MemberEndpoints, _ membership: Membership, _ tables: [ServiceTable]) -> EngineOwner {
+    let personal = PersonalTables(among: tables)
+    var protectedTables: [String: String] = [:]
+    for table in tables { protectedTables[table.qualifiedName] = table.protection }
     let facts = NodeFacts(
       settings: configuration.shownSettings, indexes: { [store] in store.indexes.states },
       ipAddress: endpoints.ipAddress, driverAddress: endpoints.driverAddress,
@@ -204,7 +207,7 @@ final class PartFactory {
     let passwords = PasswordChecker(world: world)
     return EngineOwner(
       facts: facts, clockSkew: clockSkew, isPersonal: { personal.original(of: $0) != nil },
-      hashPassword: { passwords.hash($0, from: "", completion: $1) })
+      protectedTables: protectedTables, hashPassword: { passwords.hash($0, from: "", completion: $1) })
   }
 
   func streamer(_ refill: Refill, _ serialCalls: SerialCalls, _ metadata: Metadata) -> RangeStreamer {

@@ -15,7 +15,9 @@ public enum LicenceTable {
     """
     (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id UUID, is_blackout BOOLEAN,
     territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY KEY ((video_id), id))
-    """)
+    """,
+    protection: "That would let titles play everywhere, also those that were taken down. To open one title, run"
+      + " `marquee licence open`, or DELETE its rows")
 
   public static func rights(of videoID: String) -> TableRead<TitleRights> {
     TableRead("SELECT * FROM marquee_strong.licences WHERE video_id = ?", [.text(videoID)]) {

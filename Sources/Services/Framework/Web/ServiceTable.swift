@@ -17,10 +17,13 @@ public struct ServiceTable: Sendable {
   public let definition: String
   /// Whether a deleted row must leave every file at once.
   public let isPersonal: Bool
+  /// If set, CQL cannot drop the table or its columns, or truncate it. The error gives this reason and remedy.
+  public let protection: String?
 
   /// - Parameter qualifiedName: as `keyspace.table`.
   public init(
-    _ qualifiedName: String, _ comment: String, _ definition: String, isPersonal: Bool = false
+    _ qualifiedName: String, _ comment: String, _ definition: String, isPersonal: Bool = false,
+    protection: String? = nil
   ) {
     keyspace = String(qualifiedName.prefix { $0 != "." })
     precondition(Self.keyspaces.contains(keyspace), "\(qualifiedName) is in no keyspace of the services")
@@ -28,6 +31,7 @@ public struct ServiceTable: Sendable {
     self.comment = comment
     self.definition = definition
     self.isPersonal = isPersonal
+    self.protection = protection
   }
 
   public var qualifiedName: String { "\(keyspace).\(name)" }

@@ -72,11 +72,23 @@ final class DefinitionRunner {
   /// - Parameter change: nil where there is nothing to do.
   func change(_ change: SchemaChange?, _ completion: @escaping QueryCompletion) {
     guard var change else { return completion(.success(.void)) }
+    if let refusal = refusal(of: change) { return completion(.failure(refusal)) }
     if metadata.snapshot.cluster.secret.bytes.isEmpty { change.newSecret = ownSecret }
     changer.change(change) { [self, change] outcome in
       if let failure = QueryFailure(outcome, of: change) { return completion(.failure(failure)) }
       guard outcome == .changed, let event = SchemaChangeEvent(change) else { return completion(.success(.void)) }
       completion(.success(QueryResult(.schemaChange(event), warnings: warnings(of: event))))
+    }
+  }
+
+  private func refusal(of change: SchemaChange) -> QueryFailure? {
+    let name = "\(change.keyspace).\(change.table)"
+    guard let reason = owner.protectedTables[name] else { return nil }
+    switch change.action {
+    case .dropTable: return .invalid("Cannot drop table \(name). \(reason)")
+    case .truncateTable: return .invalid("Cannot truncate table \(name). \(reason)")
+    case .alterTable(.dropColumns): return .invalid("Cannot drop a column of table \(name). \(reason)")
+    default: return nil
     }
   }
 

@@ -48,15 +48,18 @@ public struct EngineOwner {
   let clockSkew: Timestamps.Judge
   /// Whether erasing an account must remove the table's data from disk at once.
   let isPersonal: (Table) -> Bool
+  /// The tables that no statement may empty, as `keyspace.table`, each with the reason and a remedy.
+  let protectedTables: [String: String]
   let hashPassword: HashPassword
 
   public init(
     facts: NodeFacts, clockSkew: @escaping Timestamps.Judge, isPersonal: @escaping (Table) -> Bool,
-    hashPassword: @escaping HashPassword
+    protectedTables: [String: String], hashPassword: @escaping HashPassword
   ) {
     self.facts = facts
     self.clockSkew = clockSkew
     self.isPersonal = isPersonal
+    self.protectedTables = protectedTables
     self.hashPassword = hashPassword
   }
 }
