@@ -128,6 +128,8 @@ public struct APIFields {
     }
   }
 
+  private static let usualMembers = 6
+
   fileprivate let action: Action
   fileprivate var members: [JSON.Member] = []
   fileprivate var schema: [RouteField] = []
@@ -154,13 +156,14 @@ public struct APIFields {
     read: ((RequestValue) throws -> Value)? = nil
   ) {
     if presence == .responseOnly, action.isRequest { return }
-    let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
     switch action {
     case .write:
       let json = value.apiJSON
       if case .null = json, presence != .nullable { return }
+      if members.isEmpty { members.reserveCapacity(Self.usualMembers) }
       members.append(JSON.Member(name, json))
     case .describe(let isRequest):
+      let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
       let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain
       schema.append(
@@ -168,19 +171,28 @@ public struct APIFields {
     case .nameRequestFields:
       names.append(name)
     case .readResponse(let json):
-      if let member = json[name], let found = Value.apiValue(member) { value = found }
+      if let member = json[name] { _ = Self.overwrite(&value, with: member, isStored: false) }
     case .readStored(let json):
       guard let member = json[name], member != .null || presence != .nullable else { return }
-      if let found = Value.storedValue(member) { value = found } else { isSound = false }
+      if !Self.overwrite(&value, with: member, isStored: true) { isSound = false }
     case .readRequest(let request):
       guard problem == nil else { return }
-      if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }
+      if presence == .defaulted || Value.isAPIOptional, request.optional(name) == nil { return }
       do {
         if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
       } catch {
         problem = error as? Problem ?? .inside("\(error)")
       }
     }
+  }
+
+  /// Not inlined: a function that has a `Value?` looks that type up on entry, and so would each field that is written.
+  /// - Returns: false if the JSON has another type.
+  @inline(never)
+  private static func overwrite<Value: APIValue>(_ value: inout Value, with json: JSON, isStored: Bool) -> Bool {
+    guard let found = isStored ? Value.storedValue(json) : Value.apiValue(json) else { return false }
+    value = found
+    return true
   }
 
   /// Declares the `profile_id` of a request whose handler gets it as `WebRequest.profile`.
