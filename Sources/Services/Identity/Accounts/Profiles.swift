@@ -166,8 +166,8 @@ struct Profiles {
     }
     try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
-    let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
-    if isOwn { try await forget(id, of: userID) }
+    if !known.contains(where: { $0.id == id }), try await !store.read(userID).profiles.contains(id) { return }
+    try await forget(id, of: userID)
   }
 
   /// Deletes all but the profile's own row.
