@@ -131,9 +131,9 @@ public final class ListService {
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     var lists: [JSON] = []
-    for id in person.profileIDs {
+    let changes = try await session.read(person.profileIDs.map { ProfileChanges.videoIDs(of: $0) })
+    for (id, changed) in zip(person.profileIDs, changes) {
       let marks = try await marks(id)
-      let changed = try await session.read(ProfileChanges.videoIDs(of: id))
       lists.append(
         .object([
           "profile_id": .string("\(id)"),

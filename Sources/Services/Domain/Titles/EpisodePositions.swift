@@ -53,7 +53,7 @@ public struct EpisodePositions {
   private static let searchMark = ""
   private static let latestViewings = 20
   private static let select =
-    "SELECT profile_id, series_id, episode_id, position_ms, is_watched, WRITETIME(position_ms) AS written_at,"
+    "SELECT series_id, episode_id, position_ms, is_watched, WRITETIME(position_ms) AS written_at,"
     + " WRITETIME(is_watched) AS marked_at FROM marquee.episode_positions WHERE profile_id = ?"
   private static let delete = "DELETE FROM marquee.episode_positions WHERE profile_id = ?"
   private static let concurrentWrites = 64
@@ -100,7 +100,7 @@ public struct EpisodePositions {
   }
 
   public func all(of profileID: UUID) async throws -> [EpisodePosition] {
-    try await read(Self.select, [.uuid(profileID)]).filter { $0.episodeID != Self.searchMark }
+    try await read(profileID).filter { $0.episodeID != Self.searchMark }
   }
 
   /// - Returns: nil if the profile's other rows were not searched.
@@ -139,14 +139,14 @@ public struct EpisodePositions {
   private func stored(under seriesID: String, _ profileID: UUID, only episodeIDs: [String]? = nil) async throws
     -> SeriesProgress
   {
-    var select = SimpleStatement(Self.select + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])
+    var condition = SimpleStatement(" AND series_id = ?", [.text(seriesID)])
     if let episodeIDs {
-      select.text += " AND episode_id IN ?"
-      select.values.append(.texts(list: episodeIDs))
+      condition.text += " AND episode_id IN ?"
+      condition.values.append(.texts(list: episodeIDs))
     }
     var stored = SeriesProgress()
     stored.known = episodeIDs
-    for row in try await read(select.text, select.values) { stored.entries[row.episodeID] = row.entry }
+    for row in try await read(profileID, condition) { stored.entries[row.episodeID] = row.entry }
     return stored
   }
 
@@ -173,17 +173,25 @@ public struct EpisodePositions {
     add(try bookmark.bookmark, of: series, timestamp: progress.bookmarkTimestamp, to: &progress)
   }
 
-  private func read(_ text: String, _ values: [CQLValue]) async throws -> [EpisodePosition] {
+  /// - Parameter condition: narrows the profile's rows, and begins with " AND".
+  private func read(_ profileID: UUID, _ condition: SimpleStatement = SimpleStatement("")) async throws
+    -> [EpisodePosition]
+  {
     var found: [EpisodePosition] = []
-    try await session.scan(text, values, pageRows: 5000, spawner: spawner) { rows in
-      for row in rows {
-        let entry = try SeriesProgress.Entry(
-          resumeMilliseconds: row.optional("position_ms") ?? 0, isWatched: row.optional("is_watched") ?? false,
-          timestamp: row.optional("written_at") ?? 0, markTimestamp: row.optional("marked_at") ?? .min)
-        found.append(
-          try EpisodePosition(
-            profileID: row.required("profile_id"), seriesID: row.required("series_id"),
-            episodeID: row.required("episode_id"), entry: entry))
+    let values = [.uuid(profileID)] + condition.values
+    try await session.scan(Self.select + condition.text, values, pageRows: 5000, spawner: spawner) { rows in
+      let seriesIDs = try rows.texts("series_id")
+      let episodeIDs = try rows.texts("episode_id")
+      let positions = try rows.integers("position_ms")
+      let marks = try rows.booleans("is_watched")
+      let timestamps = try rows.integers("written_at")
+      let markTimestamps = try rows.integers("marked_at")
+      found += rows.indices.map { row in
+        let entry = SeriesProgress.Entry(
+          resumeMilliseconds: positions[row] ?? 0, isWatched: marks[row] ?? false, timestamp: timestamps[row] ?? 0,
+          markTimestamp: markTimestamps[row] ?? .min)
+        return EpisodePosition(
+          profileID: profileID, seriesID: seriesIDs[row] ?? "", episodeID: episodeIDs[row] ?? "", entry: entry)
       }
       return true
     }
@@ -237,7 +245,7 @@ public struct EpisodePositions {
 
   private func search(for series: Title, _ profileID: UUID) async throws -> ([EpisodePosition], MovedEpisodes) {
     let bookmarks = spawner.begin { try await session.datedBookmarks(concerning: series, of: profileID) }
-    let all = try await read(Self.select, [.uuid(profileID)])
+    let all = try await read(profileID)
     return (all, try await MovedEpisodes(into: series, positions: all, bookmarks: bookmarks.result().get()))
   }
 
@@ -277,10 +285,7 @@ public struct EpisodePositions {
     try await session.write(Self.insert(entry, as: episodeID, of: seriesID, profileID, clearsMark: true))
   }
 
-  public func forgetAll(of profileID: UUID, timestamp: Int64) async throws {
-    let deletion = SimpleStatement(Self.delete, [.uuid(profileID)])
-    _ = try await session.execute(deletion, timestampMicroseconds: timestamp)
-  }
+  public static func deleteAll(of profileID: UUID) -> SimpleStatement { SimpleStatement(delete, [.uuid(profileID)]) }
 
   public func deletions(of seriesID: String, profileID: UUID) -> [SimpleStatement] {
     [SimpleStatement(Self.delete + " AND series_id = ?", [.uuid(profileID), .text(seriesID)])]

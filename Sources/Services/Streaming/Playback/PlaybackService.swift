@@ -39,7 +39,7 @@ public final class PlaybackService: Service {
     recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner)
-    preferences = PreferenceStore(session: session, clock: world.clock)
+    preferences = PreferenceStore(session: session)
     let facts = TitleFactReader(
       titles: titles, session: session, shelf: shelf, version: version, world: world, featureLevel: featureLevel)
     let grants = PlaybackGrants(
@@ -88,8 +88,9 @@ public final class PlaybackService: Service {
   public func forget(account userID: UUID) async throws { try await decisions.forget(account: userID) }
 
   public func forget(profile profileID: UUID) async throws {
-    try await history.forget(profile: profileID)
-    try await preferences.forget(profile: profileID)
+    // Sent together, they share one sync of each replica's log.
+    let deletions = ViewingHistory.deleteAll(of: profileID) + [PreferenceStore.delete(profileID)]
+    _ = try await history.session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(history.world.clock))
   }
 
   public func forget(profile profileID: UUID, inAccount userID: UUID) async throws {

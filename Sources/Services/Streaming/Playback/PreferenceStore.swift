@@ -4,7 +4,6 @@ import Base
 import Sessions
 import Viewers
 import Web
-import World
 
 /// Loop-bound.
 struct PreferenceStore {
@@ -19,17 +18,21 @@ struct PreferenceStore {
     "audio_language, audio_kind, subtitle_language, subtitle_kind, subtitle_size, subtitle_style, autoplay"
 
   let session: AvailableSession
-  let clock: any Clock
 
   func read(_ profileID: UUID, inAccount userID: UUID) async throws -> Preferences {
-    let rows = try await session.acting(for: .user(userID)).execute(
-      "SELECT \(Self.columns) FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
-    guard let row = rows.first else { return Preferences() }
-    return try Preferences(
-      audioLanguage: row.optional("audio_language"), audioKind: row.optional("audio_kind"),
-      subtitleLanguage: row.optional("subtitle_language"), subtitleKind: row.optional("subtitle_kind"),
-      subtitleSize: row.optional("subtitle_size"), subtitleStyle: row.optional("subtitle_style"),
-      autoplay: row.optional("autoplay"))
+    try await session.acting(for: .user(userID)).read(Self.preferences(of: profileID))
+  }
+
+  private static func preferences(of profileID: UUID) -> TableRead<Preferences> {
+    TableRead("SELECT \(columns) FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)]) {
+      rows throws(QueryFailure) in
+      guard let row = rows.first else { return Preferences() }
+      return try Preferences(
+        audioLanguage: row.optional("audio_language"), audioKind: row.optional("audio_kind"),
+        subtitleLanguage: row.optional("subtitle_language"), subtitleKind: row.optional("subtitle_kind"),
+        subtitleSize: row.optional("subtitle_size"), subtitleStyle: row.optional("subtitle_style"),
+        autoplay: row.optional("autoplay"))
+    }
   }
 
   func apply(_ change: Preferences, to profile: Profile) async throws {
@@ -46,12 +49,12 @@ struct PreferenceStore {
 
   func data(about person: Person) async throws -> [JSON.Member] {
     var byProfile: [String: Preferences] = [:]
-    for id in person.profileIDs { byProfile["\(id)"] = try await read(id, inAccount: person.userID) }
+    let found = try await session.acting(for: .user(person.userID)).read(person.profileIDs.map(Self.preferences))
+    for (id, preferences) in zip(person.profileIDs, found) { byProfile["\(id)"] = preferences }
     return [JSON.Member("preferences", byProfile.apiJSON)]
   }
 
-  func forget(profile profileID: UUID) async throws {
-    let deletion = SimpleStatement("DELETE FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
-    _ = try await session.execute(deletion, timestampMicroseconds: Person.endMicroseconds(clock))
+  static func delete(_ profileID: UUID) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.profile_preferences WHERE profile_id = ?", [.uuid(profileID)])
   }
 }

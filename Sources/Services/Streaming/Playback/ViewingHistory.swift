@@ -32,11 +32,13 @@ struct ListedViewing: APIListItem {
 }
 
 extension ListedViewing {
-  init(_ row: ViewingRow, of profileID: UUID) throws(QueryFailure) {
-    let bookmark = try row.bookmark
-    self.init(
-      profileID: profileID, videoID: try row.videoID, positionMilliseconds: bookmark.positionMilliseconds,
-      isCompleted: bookmark.isCompleted, atMilliseconds: try row.atMilliseconds, episodeID: bookmark.episodeID)
+  /// For the rows of `ViewingTable.bookmarks` and `ViewingTable.history`.
+  fileprivate static func all(in rows: Rows, of profileID: UUID) throws(QueryFailure) -> [ListedViewing] {
+    try Viewing.all(in: rows).map {
+      ListedViewing(
+        profileID: profileID, videoID: $0.videoID, positionMilliseconds: $0.bookmark.positionMilliseconds,
+        isCompleted: $0.bookmark.isCompleted, atMilliseconds: $0.atMilliseconds, episodeID: $0.bookmark.episodeID)
+    }
   }
 }
 
@@ -73,12 +75,12 @@ struct ViewingHistory {
     var episodes: [EpisodePosition] = []
     for profileID in person.profileIDs {
       episodes += try await positions.episodes.all(of: profileID)
-      let found = try await session.read([
-        ViewingTable.bookmarks(of: profileID),
-        ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows),
+      let found = try await session.execute([
+        ViewingTable.bookmarks(of: profileID).statement,
+        ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows).statement,
       ])
-      bookmarks += try found[0].map { try ListedViewing($0, of: profileID) }
-      let watched = try found[1].map { try ListedViewing($0, of: profileID) }
+      bookmarks += try ListedViewing.all(in: found[0], of: profileID)
+      let watched = try ListedViewing.all(in: found[1], of: profileID)
       let next = watched.count == Self.maxHistoryRows ? watched.last?.atMilliseconds : nil
       histories.append(ExportedHistory(profileID: profileID, watched: watched, continuesBeforeMilliseconds: next))
     }
@@ -89,10 +91,8 @@ struct ViewingHistory {
     }
   }
 
-  func forget(profile profileID: UUID) async throws {
-    try await positions.episodes.forgetAll(of: profileID, timestamp: Person.endMicroseconds(world.clock))
-    let deletions = ViewingTable.deleteAll(of: profileID)
-    _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
+  static func deleteAll(of profileID: UUID) -> [SimpleStatement] {
+    ViewingTable.deleteAll(of: profileID) + [EpisodePositions.deleteAll(of: profileID)]
   }
 
   private func history(_ request: WebRequest) async throws -> APIPage<ListedViewing> {
@@ -110,8 +110,8 @@ struct ViewingHistory {
       throw state != nil && error.problem.status == 500 ? Cursors.refusal : error.problem
     }
     let admits = shelf.filter(for: try shelf.viewer(of: request))
-    let viewings = try read.decode(rows).map { row in
-      var viewing = try ListedViewing(row, of: profile.id)
+    let viewings = try ListedViewing.all(in: rows, of: profile.id).map { listed in
+      var viewing = listed
       let title = shelf.number(of: viewing.videoID).flatMap { admits($0) ? shelf.slots[$0].card?.title : nil }
       viewing.title = title?.text(in: profile.language).title
       viewing.episode = title?.episode(viewing.episodeID)?.label
