@@ -37,8 +37,8 @@ struct HeadParser {
   }
 
   private static func version(_ text: ArraySlice<UInt8>) throws(HTTPRefusal) -> HTTPVersion {
-    let bytes = Array(text)
-    guard bytes.count == 8, bytes.starts(with: "HTTP/".utf8), bytes[5].isASCIIDigit, bytes[6] == UInt8(ascii: "."),
+    let bytes = text.span
+    guard bytes.count == 8, text.starts(with: "HTTP/".utf8), bytes[5].isASCIIDigit, bytes[6] == UInt8(ascii: "."),
       bytes[7].isASCIIDigit
     else { throw HTTPRefusal(400, "the HTTP version is malformed") }
     guard bytes[5] == UInt8(ascii: "1"), bytes[7] <= UInt8(ascii: "1") else {
@@ -127,7 +127,9 @@ struct HeadParser {
     while let first = value.first, first == 0x20 || first == 0x09 { value.removeFirst() }
     while let last = value.last, last == 0x20 || last == 0x09 { value.removeLast() }
     // Without a way out in the middle, so that many bytes are looked at at once: tokens are long.
-    guard value.reduce(UInt8(0), { $0 | ($1.isFieldValueCharacter ? 0 : 1) }) == 0 else {
+    let highest = unsafe value.withUnsafeBufferPointer { unsafe $0.reduce(UInt8(0)) { max($0, $1 &- 0x20) } }
+    let isPrintableASCII = highest < 0x7F - 0x20
+    guard isPrintableASCII || value.allSatisfy(\.isFieldValueCharacter) else {
       throw HTTPRefusal(400, "invalid character in a header value")
     }
     return (name, value)
@@ -137,9 +139,12 @@ struct HeadParser {
 
   /// The finished head, after its empty line.
   mutating func finish() throws(HTTPRefusal) -> RequestHead {
-    guard var head else { fatalError("a head without a request line: \(self)") }
-    for name in Self.singletons where head.count(of: name) > 1 {
-      throw HTTPRefusal(400, "the \(name) header appears more than once")
+    guard var head = head.take() else { fatalError("a head without a request line: \(self)") }
+    // No name is repeated if all differ in length.
+    if head.nameLengths.nonzeroBitCount < head.fields.count {
+      for name in Self.singletons where head.count(of: name) > 1 {
+        throw HTTPRefusal(400, "the \(name) header appears more than once")
+      }
     }
     try readHost(&head)
     try Self.readFraming(&head)

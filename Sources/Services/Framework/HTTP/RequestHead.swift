@@ -56,7 +56,10 @@ public struct RequestHead: Sendable {
 
   /// The value of a field, by its name in any case: the first one's where there are several.
   /// Fields of which a second would be dangerous (Host, Content-Length, Authorization, ...) stand at most once.
-  public func value(of name: String) -> String? { place(of: name).map(text) }
+  public func value(of name: String) -> String? {
+    guard let range = place(of: name) else { return nil }
+    return text(range)
+  }
 
   /// Where that stands in `bytes`.
   func place(of name: String) -> Range<Int>? { mayHave(name) ? fields.first { matches($0.name, name) }?.value : nil }
@@ -81,9 +84,12 @@ public struct RequestHead: Sendable {
 
   /// Bytes from 0x80 on are read as Latin-1, which is what they meant when they were allowed.
   private func text(_ range: Range<Int>) -> String {
-    if range.reduce(0, { $0 | bytes[$1] }) < 0x80 { return String(decoding: bytes[range], as: UTF8.self) }
+    let value = bytes[range]
+    if unsafe value.withUnsafeBufferPointer({ unsafe $0.reduce(0, |) }) < 0x80 {
+      return String(decoding: value, as: UTF8.self)
+    }
     var text = ""
-    for byte in bytes[range] { text.unicodeScalars.append(Unicode.Scalar(byte)) }
+    for byte in value { text.unicodeScalars.append(Unicode.Scalar(byte)) }
     return text
   }
 }

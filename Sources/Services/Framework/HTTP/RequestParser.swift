@@ -138,13 +138,15 @@ public struct RequestParser: Core {
         try parser.requestLine(line)
         state = .fields(parser)
       case .fields(var parser):
-        let over = HTTPRefusal(431, "a header line is too long")
-        guard let line = try line(maxBytes: limits.maxHeaderLineBytes, over: over) else { return nil }
-        if line.isEmpty { return .head(try beginBody(try parser.finish())) }
         // The state must not hold a second reference while the parser grows.
         state = .chunkSize
-        try parser.field(line)
+        let over = HTTPRefusal(431, "a header line is too long")
+        while let line = try line(maxBytes: limits.maxHeaderLineBytes, over: over) {
+          if line.isEmpty { return .head(try beginBody(try parser.finish())) }
+          try parser.field(line)
+        }
         state = .fields(parser)
+        return nil
       case .fixedBody(let remaining):
         guard remaining > 0 else {
           state = .end
@@ -262,7 +264,14 @@ public struct RequestParser: Core {
 
   /// The next line without its CRLF, or nil until it is here whole.
   private mutating func line(maxBytes: Int, over: HTTPRefusal) throws(HTTPRefusal) -> ArraySlice<UInt8>? {
-    var index = buffer[max(start, searched)...].firstIndex { $0 == 0x0A || $0 == 0x0D } ?? buffer.count
+    var index = max(start, searched)
+    // Tokens and cookies are long, so this skips eight bytes at a time while none of them is below 0x0E.
+    while index + 8 <= buffer.count {
+      let word = unsafe buffer.span.bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self)
+      guard (word &- 0x0E0E_0E0E_0E0E_0E0E) & ~word & 0x8080_8080_8080_8080 == 0 else { break }
+      index += 8
+    }
+    while index < buffer.count, buffer[index] != 0x0A, buffer[index] != 0x0D { index += 1 }
     if index < buffer.count, buffer[index] == 0x0D {
       // A CR is only good before its LF, which may not be here yet.
       index += 1

@@ -23,7 +23,7 @@ public struct ResponseHead: Sendable {
   /// Appends a field.
   public mutating func add(_ name: String, _ value: String) {
     precondition(!name.isEmpty && name.allBytes { $0.isTokenCharacter }, "a header named \(name)")
-    own.append((name, value.allBytes { $0.isFieldValueCharacter && $0 < 0x80 } ? value : Self.escaped(value)))
+    own.append((name, value.allBytes { (0x20..<0x7F).contains($0) } ? value : Self.escaped(value)))
   }
 
   /// Replaces the fields of this name.

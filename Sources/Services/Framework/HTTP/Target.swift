@@ -46,11 +46,16 @@ public struct HTTPTarget: Equatable, Sendable {
     segments = []
     segments.reserveCapacity(6)
     var start = bytes.startIndex + 1
-    for end in start...mark where end == mark || bytes[end] == UInt8(ascii: "/") {
-      let segment = try percentDecoded(bytes[start..<end], plusIsSpace: false)
-      start = end + 1
-      guard segment != ".", segment != "..", segment.allBytes({ $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "\\") })
-      else { throw HTTPRefusal(400, "the URL path contains a dot segment, an encoded slash or a backslash") }
+    while start <= mark {
+      let raw = bytes[start..<mark].prefix { $0 != UInt8(ascii: "/") }
+      let segment = try percentDecoded(raw, plusIsSpace: false)
+      start = raw.endIndex + 1
+      let length = segment.utf8.count
+      let isDots = length <= 2 && (segment == "." || segment == "..")
+      let hadEscapes = length < raw.count
+      guard !isDots, !hadEscapes || segment.allBytes({ $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "\\") }) else {
+        throw HTTPRefusal(400, "the URL path contains a dot segment, an encoded slash or a backslash")
+      }
       segments.append(segment)
     }
     parameters = []

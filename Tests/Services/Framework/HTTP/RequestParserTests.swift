@@ -167,6 +167,15 @@ private let behind = "GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n"
   ])
   func hosts(fields: String, expected: String) { check("GET / HTTP/1.1\r\n\(fields)\r\n", expected) }
 
+  @Test(arguments: 0..<17)
+  func lineEndsAreFoundAtEveryOffset(offset: Int) {
+    let start = "GET / HTTP/1.1\r\nHost: a\r\nX: " + String(repeating: "a", count: offset)
+    for end in ["\rY: 12345678", "\nY: 12345678", "\t\u{0c}12345678"] {
+      check(start + end + "\r\n\r\n" + behind, "400")
+    }
+    for end in ["", "\t12345678", "\u{8d}\u{8a}12345678"] { check(start + end + "\r\n\r\n", "GET / .") }
+  }
+
   @Test func tooLong() {
     let long = String(repeating: "a", count: 100_000)
     check("GET /\(long.prefix(65_536)) HTTP/1.1\r\nHost: a\r\n\r\n" + behind, "414")
