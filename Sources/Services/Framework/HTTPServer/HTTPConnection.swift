@@ -123,6 +123,7 @@ final class HTTPConnection: StreamHandler {
 
   /// A connection that asks nothing, or reads nothing, has a place as long as nobody else wants it.
   private func settlePlace() {
+    guard !core.isServing || isWatched else { return }
     if !isClosed, !isWatched && core.isAtRest || core.isBacklogged { listener.waits(self) }
     if isWatched || core.awaitsOutput { lookAgain() }
   }
@@ -242,8 +243,10 @@ final class HTTPConnection: StreamHandler {
       unsent.removeFirst()
     }
     unsent = []
-    outputChanged()
-    step { $0.endAnswer(now: $1, into: &$2) }
+    step { [stream] core, now, out in
+      core.outputChanged(queuedBytes: stream.queuedBytes, sentBytes: stream.sentBytes, now: now, into: &out)
+      core.endAnswer(now: now, into: &out)
+    }
     // The stream tells `drained` only of output that one send did not bring below its mark: look again after it.
     if core.awaitsOutput { listener.world.timers.schedule(after: .zero) { self.outputChanged() } }
   }

@@ -136,7 +136,7 @@ public struct APIFields {
   fileprivate var names: [String] = []
   /// The first field of a request that was refused.
   fileprivate var problem: Problem?
-  /// False once a stored field has had another type.
+  /// False once a stored field has had another type, or a request's field was refused.
   fileprivate var isSound = true
 
   /// Writes a part of an object's fields.
@@ -176,11 +176,12 @@ public struct APIFields {
       guard let member = json[name], member != .null || presence != .nullable else { return }
       if !Self.overwrite(&value, with: member, isStored: true) { isSound = false }
     case .readRequest(let request):
-      guard problem == nil else { return }
-      if presence == .defaulted || Value.isAPIOptional, request.optional(name) == nil { return }
+      let isOptional = presence == .defaulted || Value.isAPIOptional
+      guard isSound, let member = isOptional ? request.optional(name) : request[name] else { return }
       do {
-        if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
+        if let read { value = try read(member) } else { value = try Value(request: member) }
       } catch {
+        isSound = false
         problem = error as? Problem ?? .inside("\(error)")
       }
     }

@@ -90,7 +90,7 @@ extension UUID: APIValue {
 
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { .string }
   public static var apiFormat: String? { "uuid" }
-  public var apiJSON: JSON { .string("\(self)") }
+  public var apiJSON: JSON { .string(description) }
   public static func apiValue(_ json: JSON) -> UUID? { json.string.flatMap { UUID($0) } }
   public init(request: RequestValue) throws(Problem) { self = try request.uuid() }
 }

@@ -186,14 +186,16 @@ public final class Authorization {
       knownTokens.removeAll()
     }
     if let claims = knownTokens.get(field), nowSeconds - graceSeconds < claims.expiresAt { return claims }
-    let parts = field.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-    guard parts.count == 2, parts[0].lowercased() == "bearer" else {
+    guard let space = field.utf8.firstIndex(of: UInt8(ascii: " ")),
+      field.hasPrefix("Bearer ") || field[..<space].lowercased() == "bearer"
+    else {
       throw Self.unauthorized("A bearer token is required.", error: "invalid_request")
     }
     do {
       let audiences = [BearerTokens.apiAudience] + (request.map { [$0] } ?? [])
+      let token = String(field[field.utf8.index(after: space)...])
       let claims = try bearerTokens.verify(
-        String(parts[1]), audiences: audiences, nowSeconds: nowSeconds, graceSeconds: graceSeconds)
+        token, audiences: audiences, nowSeconds: nowSeconds, graceSeconds: graceSeconds)
       if claims.audience == BearerTokens.apiAudience, field.utf8.count <= Self.maxKnownTokenBytes {
         knownTokens.set(field, claims)
       }

@@ -41,8 +41,9 @@ public struct WebCounters: Sendable {
   private var series = HistogramSeries()
 
   fileprivate mutating func ended(_ operation: String, after duration: Duration) {
-    let place = places[operation] ?? series.append()
-    places[operation] = place
+    let known = places[operation]
+    let place = known ?? series.append()
+    if known == nil { places[operation] = place }
     series.record(place, microseconds: duration.wholeNanoseconds / 1000)
   }
 

@@ -32,7 +32,12 @@ public final class RequestBody {
   /// The next piece, not empty; nil at the end.
   /// - Throws: where the body breaks a rule or a limit.
   public func next() async throws(HTTPRefusal) -> [UInt8]? {
-    let piece = try await suspend { self.pull($0) }.get()
+    // Most bodies arrive with their head, and then the task does not suspend.
+    var arrived: Result<[UInt8]?, HTTPRefusal>?
+    var resume: Completion?
+    pull { if let resume { resume($0) } else { arrived = $0 } }
+    let result = if let arrived { arrived } else { await suspend { resume = $0 } }
+    let piece = try result.get()
     if let refusal = await refusal?(piece == nil) { throw refusal }
     return piece
   }

@@ -51,13 +51,15 @@ public struct Problem: Error, Equatable, Sendable {
   public var text: String { detail.isEmpty ? title : "\(title): \(detail)" }
 
   public var json: JSON {
-    var members: [JSON.Member] = [
-      JSON.Member("type", .string("urn:marquee:problem:\(name)")), JSON.Member("title", .string(title)),
-      JSON.Member("status", .integer(Int64(status))),
-    ]
+    var members: [JSON.Member] = []
+    members.reserveCapacity(5)
+    members.append(JSON.Member("type", .string("urn:marquee:problem:" + name)))
+    members.append(JSON.Member("title", .string(title)))
+    members.append(JSON.Member("status", .integer(Int64(status))))
     if !detail.isEmpty { members.append(JSON.Member("detail", .string(detail))) }
     if let pointer { members.append(JSON.Member("pointer", .string(pointer))) }
-    return .object(members + self.members)
+    members += self.members
+    return .object(members)
   }
 
   public var response: WebResponse {

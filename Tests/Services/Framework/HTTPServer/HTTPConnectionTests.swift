@@ -410,6 +410,16 @@ private func ok(_ text: String, _ more: String = "") -> String {
     #expect(pipe.said() == ok("got 5"))
   }
 
+  @Test func pipelinedBodiesAreAllRead() throws {
+    let setup = try HTTPSetup()
+    let pipe = try #require(setup.connect())
+    // More than a connection buffers, so reading pauses and must resume.
+    let requests = String(repeating: "PUT /body HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello", count: 1500)
+    setup.send(requests, to: pipe)
+    #expect(pipe.said() == String(repeating: ok("got 5"), count: 1500))
+    #expect(!pipe.isPaused)
+  }
+
   /// Chunks of one byte are handed over as they came, many together, and not one by one.
   @Test func smallChunksAreOnePiece() throws {
     let setup = try HTTPSetup()
