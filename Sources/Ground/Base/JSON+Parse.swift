@@ -71,7 +71,7 @@ private struct JSONParser {
     var keys: Set<String> = []
     skipSpace()
     if take("}") { return .object([]) }
-    members.reserveCapacity(4)
+    members.reserveCapacity(depth == 0 ? 8 : 4)
     repeat {
       skipSpace()
       guard current == UInt8(ascii: "\"") else { throw failure("a key must be a string") }
@@ -104,12 +104,15 @@ private struct JSONParser {
   mutating func string() throws(JSONError) -> String {
     at += 1
     // Most are ASCII without escapes, and need no copy of their own.
-    let plain = bytes[at...].prefix {
-      (0x20..<0x80).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+    let start = at
+    let end = unsafe bytes.withUnsafeBufferPointer { bytes in
+      unsafe bytes[start...].firstIndex {
+        !(0x20..<0x80).contains($0) || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\")
+      } ?? bytes.count
     }
-    at = plain.endIndex
-    if take("\"") { return String(decoding: plain, as: UTF8.self) }
-    var text = Array(plain)
+    at = end
+    if take("\"") { return String(decoding: bytes[start..<end], as: UTF8.self) }
+    var text = Array(bytes[start..<end])
     while let byte = current {
       at += 1
       switch byte {

@@ -41,9 +41,13 @@ extension JSON {
   public static func write(_ text: String, to writer: inout ByteWriter) {
     writer.uint8(UInt8(ascii: "\""))
     defer { writer.uint8(UInt8(ascii: "\"")) }
-    if text.allBytes({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
-      return writer.append(utf8: text)
+    var text = text
+    // Without an early exit, the loop looks at many bytes at once.
+    let isPlain = text.withUTF8 { bytes in
+      // Each of the three is zero for the bytes that it looks for: a quote, a backslash, a control character.
+      unsafe bytes.reduce(UInt8.max) { min(min($0, $1 ^ 0x22), min($1 ^ 0x5C, $1 & 0xE0)) } != 0
     }
+    if isPlain { return writer.append(utf8: text) }
     for byte in text.utf8 {
       switch byte {
       case UInt8(ascii: "\""): writer.append("\\\"" as StaticString)

@@ -61,12 +61,17 @@ extension UUID: Comparable {
 
 extension UUID: CustomStringConvertible {
   public var description: String {
-    var text = [UInt8](repeating: UInt8(ascii: "-"), count: 36)
-    var (high, low) = (high, low)
-    for index in text.indices where !Self.hasHyphen(at: index) {
-      text[index] = Hex.ascii(UInt8(high >> 60))
-      (high, low) = (high << 4 | low >> 60, low << 4)
+    unsafe String(unsafeUninitializedCapacity: 36) { text in
+      var rest = UInt128(high) << 64 | UInt128(low)
+      for index in 0..<36 {
+        if Self.hasHyphen(at: index) {
+          unsafe text[index] = UInt8(ascii: "-")
+        } else {
+          unsafe text[index] = Hex.ascii(UInt8(rest >> 124))
+          rest <<= 4
+        }
+      }
+      return 36
     }
-    return String(decoding: text, as: UTF8.self)
   }
 }

@@ -27,15 +27,21 @@ public enum Base64URL {
   /// The bytes that `text` spells, or nil where it is not the one spelling of any.
   public static func decode<Text: Collection>(_ text: Text) -> [UInt8]? where Text.Element == UInt8 {
     let length = text.count
-    // `A` is six clear bits, so the last group decodes to the bytes and then to what must be zero.
-    var plain = [UInt8](repeating: UInt8(ascii: "A"), count: (length + 3) / 4 * 4)
-    for (index, character) in text.enumerated() { plain[index] = plainCharacter(character) }
-    var bytes = [UInt8](repeating: 0, count: plain.count / 4 * 3)
-    guard length % 4 != 1, unsafe EVP_DecodeBlock(&bytes, plain, Int32(plain.count)) == bytes.count,
-      bytes[(length * 3 / 4)...].allSatisfy({ $0 == 0 })
-    else { return nil }
-    bytes.removeLast(bytes.count - length * 3 / 4)
-    return bytes
+    guard length % 4 != 1 else { return nil }
+    guard length > 0 else { return [] }
+    let groups = (length + 3) / 4
+    return unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: groups * 7) { memory in
+      let plain = memory.extracting(..<(groups * 4))
+      let bytes = memory.extracting((groups * 4)..<(groups * 7))
+      // `A` is six clear bits, so the last group decodes to the bytes and then to what must be zero.
+      unsafe plain.initialize(repeating: UInt8(ascii: "A"))
+      _ = unsafe plain.update(fromContentsOf: text)
+      for index in 0..<length { unsafe plain[index] = plainCharacter(plain[index]) }
+      guard unsafe EVP_DecodeBlock(bytes.baseAddress, plain.baseAddress, Int32(plain.count)) == bytes.count,
+        unsafe bytes[(length * 3 / 4)...].allSatisfy({ $0 == 0 })
+      else { return nil }
+      return unsafe Array(bytes.extracting(..<(length * 3 / 4)))
+    }
   }
 
   /// OpenSSL would take padding and white space, but refuses `*`.
