@@ -11,7 +11,9 @@ import shutil
 import socket
 import struct
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -159,8 +161,34 @@ def instructions(directory, nodes, left_out=(TIMERS, JOBS)):
         cluster.down()
 
 
-def counted(directory, cluster, nodes, consistency, left_out):
-    out = directory / f"callgrind.out-{nodes}"
+class Count(NamedTuple):
+    instructions: float
+    allocations: float
+
+
+class Counter:
+    """Counts what a node under callgrind does."""
+
+    def __init__(self, pid: int, out: Path) -> None:
+        self.pid = pid
+        self.out = out
+        self.dumps = 0
+
+    def count(self, run: Callable[[], object], operations: int) -> Count:
+        """The cost of each of the operations that `run` makes."""
+        control(self.pid, "-i", "on")
+        run()
+        control(self.pid, "-i", "off")
+        control(self.pid, "-d")
+        self.dumps += 1
+        total, allocations = read_dump(wait_until(lambda: dump(self.out, self.dumps), 60, "callgrind's dump"))
+        return Count(total / operations, allocations / operations)
+
+
+@contextmanager
+def under_callgrind(directory: Path, cluster: Cluster, left_out: Sequence[str]) -> Iterator[Counter]:
+    """Runs node 1, which must be stopped. Nothing is counted within the functions that match `left_out`."""
+    out = directory / f"callgrind.out-{cluster.nodes}"
     # valgrind gives up over the debug information that Swift writes, so it is given a copy without.
     binary = directory / "marquee-stripped"
     subprocess.run(["strip", "--strip-debug", "-o", str(binary), str(harness.MARQUEE)], check=True)
@@ -175,34 +203,9 @@ def counted(directory, cluster, nodes, consistency, left_out):
         # With the usual slice, callgrind's slowness would move requests to a timer, where nothing is counted.
         env={**os.environ, "MARQUEE_TIME_SLICE_US": "60000000"},
         stdout=log, stderr=log, stdin=subprocess.DEVNULL)
-    figures = {}
     try:
         wait_until(healthy, 120, "the node answers under valgrind")
-        if nodes > 1:
-            cluster.wait_for_views(range(1, nodes + 1), up=range(1, nodes + 1), seconds=60)
-        load = Load(Client(address(1), consistency), nodes)
-        # What the start leaves to be done, such as compacting what was in the log, is done meanwhile.
-        for _, statement, rows, is_warmed, _ in load.workloads():
-            if is_warmed:
-                load.client.run(statement, rows)
-        dumps = 0
-        for name, statement, rows, is_warmed, prepare in load.workloads():
-            load.client.run(statement, rows if is_warmed else rows[:BATCH])
-            windows = []
-            while len(windows) < WINDOWS:
-                share = rows if is_warmed else rows[len(windows) * OPERATIONS:(len(windows) + 1) * OPERATIONS]
-                prepare(len(windows))
-                control(node.pid, "-i", "on")
-                load.client.run(statement, share)
-                control(node.pid, "-i", "off")
-                control(node.pid, "-d")
-                dumps += 1
-                path = wait_until(lambda i=dumps: dump(out, i), 60, "callgrind's dump")
-                total, allocations = read_dump(path)
-                windows.append((total / len(share), allocations / len(share)))
-            figures[name] = dict(zip(("instructions", "allocations"), min(windows)))
-            print(f"  {nodes} node{'s' if nodes > 1 else ' '}  {name:21} {min(windows)[0]:9.0f} instructions/op, "
-                  f"{min(windows)[1]:6.1f} allocations/op", flush=True)
+        yield Counter(node.pid, out)
     finally:
         node.terminate()
         try:
@@ -211,6 +214,28 @@ def counted(directory, cluster, nodes, consistency, left_out):
             node.kill()
             node.wait()
         log.close()
+
+
+def counted(directory, cluster, nodes, consistency, left_out):
+    figures = {}
+    with under_callgrind(directory, cluster, left_out) as counter:
+        if nodes > 1:
+            cluster.wait_for_views(range(1, nodes + 1), up=range(1, nodes + 1), seconds=60)
+        load = Load(Client(address(1), consistency), nodes)
+        # What the start leaves to be done, such as compacting what was in the log, is done meanwhile.
+        for _, statement, rows, is_warmed, _ in load.workloads():
+            if is_warmed:
+                load.client.run(statement, rows)
+        for name, statement, rows, is_warmed, prepare in load.workloads():
+            load.client.run(statement, rows if is_warmed else rows[:BATCH])
+            windows = []
+            while len(windows) < WINDOWS:
+                share = rows if is_warmed else rows[len(windows) * OPERATIONS:(len(windows) + 1) * OPERATIONS]
+                prepare(len(windows))
+                windows.append(counter.count(partial(load.client.run, statement, share), len(share)))
+            figures[name] = min(windows)._asdict()
+            print(f"  {nodes} node{'s' if nodes > 1 else ' '}  {name:21} {min(windows)[0]:9.0f} instructions/op, "
+                  f"{min(windows)[1]:6.1f} allocations/op", flush=True)
     return figures
 
 
