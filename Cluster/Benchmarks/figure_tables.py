@@ -1,6 +1,8 @@
 """The manual's tables of recorded figures. A page has each between `<!-- figures: NAME -->` and `<!-- end -->`."""
 
+import datetime
 import json
+import os
 import re
 import statistics
 from collections.abc import Callable, Iterable
@@ -38,17 +40,25 @@ INSTRUCTION_ROWS = {
     "history write, cached": "Viewing history write, just read",
 }
 REQUEST_ROWS = {
-    "frame": "The HTTP framework alone",
+    "heartbeat": "Heartbeat, with deferred writes and sums",
+    "first_heartbeats": "Each of a stream's first two heartbeats",
+    "last_heartbeat": "A stream's last heartbeat",
+    "manifest": "Manifest",
+    "playlist": "Media playlist of 45 minutes",
     "steering": "Steering manifest",
-    "profiles": "List profiles",
-    "search": "Search",
+    "refresh": "A device's token refresh",
     "home": "Home page, cached",
-    "home_cold": "Home page, cold, at 300 a second",
-    "refresh": "Token refresh, at 240 a second",
-    "renewal": "Stream renewal alone",
-    "position": "Position report alone",
-    "events": "Playback events alone",
+    "home_cold": "Home page, cold",
+    "artwork": "Poster",
+    "search": "Search",
+    "profiles": "List profiles",
 }
+
+
+def origin() -> Json:
+    model = re.findall(r"(?m)^model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
+    machine = f"{len(os.sched_getaffinity(0))} cores of {model[0] if model else os.uname().machine}"
+    return {"date": str(datetime.datetime.now(datetime.UTC).date()), "machine": machine}
 
 
 def table(figures: Json, head: list[str], rows: Iterable[Iterable[str]]) -> str:
@@ -83,24 +93,18 @@ def instructions() -> str:
 
 
 def requests() -> str:
-    costs = json.loads(FILES["services"].read_text())
-    rows = [[label, f"{costs['operations'][name]['cpu_us']:,}"] for name, label in REQUEST_ROWS.items()]
-    return table(costs, ["Request", "CPU, µs"], rows)
+    paced = json.loads(FILES["services"].read_text()).get("paced")
+    if not paced:
+        return "None are recorded.\n"
+    rows = [
+        [label, *(f"{paced['operations'][name][figure]:,.0f}" for figure in ("cpu_us", "replica_cpu_us"))]
+        for name, label in REQUEST_ROWS.items()
+    ]
+    load = f"There were {paced['nodes']} nodes, and {paced['streams_per_node']:,} streams.\n"
+    return table(paced, ["Request", "CPU, µs", "Of that on replicas"], rows) + load
 
 
-def playback() -> str:
-    costs = json.loads(FILES["services"].read_text())
-
-    def row(conditions: str, of: Json) -> list[str]:
-        return [conditions, *(f"{of[name]['cpu_us']:,.0f}" for name in ("manifest", "heartbeat"))]
-
-    rows = [row("3 nodes, saturated", costs["operations"])]
-    rows += [row(f"{nodes} nodes, lightly loaded", of) for nodes, of in costs["scale"].items()]
-    minute = f"A whole minute of a stream costs three saturated nodes {costs['stream_minute_cpu_us']:,} µs.\n"
-    return table(costs, ["Conditions", "Manifest, µs", "Heartbeat, µs"], rows) + minute
-
-
-TABLES: dict[str, Callable[[], str]] = {one.__name__: one for one in (store, instructions, requests, playback)}
+TABLES: dict[str, Callable[[], str]] = {one.__name__: one for one in (store, instructions, requests)}
 
 
 def pages() -> dict[Path, str]:
@@ -109,3 +113,8 @@ def pages() -> dict[Path, str]:
         page: MARKED.sub(lambda found: found[1] + TABLES[found[2]]() + found[3], page.read_text())
         for page in (ROOT / "Cluster" / "docs" / "performance").glob("*.md")
     }
+
+
+def write_pages() -> None:
+    for page, text in pages().items():
+        page.write_text(text)

@@ -2,16 +2,13 @@
 
 store         CPU per read and write on one node and on three, in turns with a warmed Cassandra
 instructions  instructions per read and write, which `Tools/test --all instructions` compares with
-services      CPU and bytes per request, at two sizes of cluster, which `marquee size` goes by
+services      CPU and bytes per request on saturated nodes, disk space, and two sizes of cluster
 
 Nothing else may run on the machine. It takes half an hour or more on two cores.
 """
 
 import argparse
-import datetime
 import json
-import os
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -29,12 +26,6 @@ from scale_runs import run_real
 PARTS = ["store", "instructions", "services"]
 PAIRS = 5
 Json = dict[str, Any]
-
-
-def origin() -> Json:
-    model = re.findall(r"(?m)^model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
-    machine = f"{len(os.sched_getaffinity(0))} cores of {model[0] if model else os.uname().machine}"
-    return {"date": str(datetime.datetime.now(datetime.UTC).date()), "machine": machine}
 
 
 def store(directory: Path, peers: str) -> Json:
@@ -73,12 +64,11 @@ def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
         "services": lambda: services(directory, arguments.peers),
     }
     for part in arguments.only:
-        figures = measures[part]() | origin()
+        figures = measures[part]() | figure_tables.origin()
         file = figure_tables.FILES[part]
         (arguments.output / file.name if arguments.output else file).write_text(json.dumps(figures, indent=2) + "\n")
     if not arguments.output:
-        for page, text in figure_tables.pages().items():
-            page.write_text(text)
+        figure_tables.write_pages()
     return []
 
 

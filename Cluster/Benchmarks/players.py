@@ -21,7 +21,6 @@ HEARTBEAT_SECONDS = 20
 STARTS_PER_SECOND = 100
 # An access token lasts five minutes, and serves heartbeats for an hour more.
 REFRESH_SECONDS = 3900
-DAY_SECONDS = 86_400
 
 
 @dataclass(slots=True)

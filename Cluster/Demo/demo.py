@@ -674,7 +674,7 @@ class Demo:
         self.cluster.marquee("licence", "open", VIDEO, *secret)
 
     def size(self):
-        self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from what operations cost on three nodes.")
+        self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from the measured cost of each request.")
         report = self.cluster.marquee("size", "--subscribers", "250M")
         self._show(report)
         expect("25M streams" in report and re.search(r"In all: \d+ machines with \d+ nodes", report), "it tells no size")

@@ -4,7 +4,7 @@ import Base
 
 /// Its raw value is its option's name.
 public enum Assumption: String, CaseIterable, Sendable {
-  case subscribers, daily, streaming, browsing, home, cold, search, viewings, minutes
+  case subscribers, daily, streaming, browsing, home, cold, images, search, viewings, minutes, playlists
   case historyDays = "history-days"
   case titles
   case titleBytes = "title-bytes"
@@ -32,9 +32,11 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .browsing: ("240", 0...1e6, "browsing requests per second per million subscribers")
     case .home: ("50", 0...100, "% of browsing requests that are home pages")
     case .cold: ("20", 0...100, "% of home pages that miss the cache")
+    case .images: ("88", 0...10_000, "images that nodes serve for such a page")
     case .search: ("30", 0...100, "% of browsing that is search (rest costed as profiles)")
     case .viewings: ("2", 0...1000, "viewings per day per active subscriber")
     case .minutes: ("45", 1...1440, "minutes per viewing")
+    case .playlists: ("3", 0...1000, "media playlists per viewing")
     case .historyDays: ("730", 0...36_500, "days of viewing history kept on disk")
     case .titles: ("15k", 0...1e9, "titles in the catalogue")
     case .titleBytes: ("100G", 0...1e15, "bytes of media per title")

@@ -1,8 +1,6 @@
-// Rates at the peak times what each operation costs. The costs of three nodes are corrected by `Growth`, since a large
-// cluster has hardly any local replica, and batches hardly any messages.
+// Rates at the peak times what each request costs (`RequestCost`).
 //
-// All is sized for one datacenter while another is lost. Clients spread over those that are left. What writes is
-// charged to each datacenter in full, since each keeps three copies: an upper bound, as only one speaks to the client.
+// All is sized for one datacenter while another is lost. Clients spread over those that are left.
 
 public struct ClusterSize {
   /// One kind of request at the peak.
@@ -32,6 +30,18 @@ public struct ClusterSize {
     public let cause: String
   }
 
+  private struct Rate {
+    let name: String
+    let perSecond: Double
+    let writes: Bool
+
+    init(_ name: String, _ perSecond: Double, writes: Bool = false) {
+      self.name = name
+      self.perSecond = perSecond
+      self.writes = writes
+    }
+  }
+
   private static let copies = 3.0
   private static let eventDays = 7.0
   /// A day's peak rate over its mean.
@@ -42,7 +52,11 @@ public struct ClusterSize {
 
   private var values: [Assumption: Double] = [:]
   private var rowBytes = 0.0
+  private let costs: Costs
   public let growth: Growth
+  /// The load of the node on which heartbeats were measured; nil if the costs are not paced.
+  public let measuredStreamsPerNode: Double?
+  private let measuredIdleMicroseconds: Double?
   public private(set) var loads: [Load] = []
   /// In one datacenter.
   public private(set) var nodes = ClusterSize.copies
@@ -50,7 +64,10 @@ public struct ClusterSize {
   /// - Parameter given: what differs from the usual, such as `250M`.
   /// - Throws: where an assumption makes no sense, or a cost is missing.
   public init(_ costs: Costs, assuming given: [Assumption: String]) throws(SizingFailure) {
+    self.costs = costs
     growth = try Growth(costs)
+    measuredStreamsPerNode = try costs.isPaced ? costs.number("paced", "streams_per_node") : nil
+    measuredIdleMicroseconds = try costs.isPaced ? costs.number("paced", "idle_cpu_us") : nil
     for assumption in Assumption.allCases {
       values[assumption] = try assumption.value(of: given[assumption] ?? assumption.usual)
     }
@@ -64,27 +81,22 @@ public struct ClusterSize {
       + self[.titles] * costs.number("disk_bytes", "title")
     // The costs depend on the size. They change little from a few dozen nodes on, so this settles quickly.
     for _ in 0..<8 {
-      loads = try loads(costs)
+      loads = []
+      for rate in try rates() { loads.append(try load(at: rate)) }
       nodes = needs.map(\.nodes).reduce(max(Self.copies, self[.nodes]), max)
     }
   }
 
-  private func loads(_ costs: Costs) throws(SizingFailure) -> [Load] {
-    // With three nodes, one of a row's three replicas is always local.
-    let bytesFactor = (1 - 1 / nodes) / (1 - 1 / Self.copies)
-    var loads: [Load] = []
-    for (name, perSecond, writes) in try rates(costs) {
-      let served = perSecond / max(1, datacenters - 1)
-      let worked = writes ? perSecond : served
-      let grown = Growth.Work(rawValue: name).map { growth.cost(of: $0, nodes: nodes).cpuMicroseconds } ?? 0
-      loads.append(
-        Load(
-          name: name, perSecond: perSecond,
-          cores: try worked * max(grown, costs.number("operations", name, "cpu_us")) / 1e6,
-          clientBitsPerSecond: try served * 8 * costs.number("operations", name, "client_bytes"),
-          internodeBitsPerSecond: try worked * 8 * bytesFactor * costs.number("operations", name, "internode_bytes")))
-    }
-    return loads
+  private func load(at rate: Rate) throws(SizingFailure) -> Load {
+    let cost =
+      try costs.isPaced
+      ? RequestCost(paced: rate.name, in: costs, nodes: nodes)
+      : RequestCost(unpaced: rate.name, writes: rate.writes, in: costs, growth: growth, nodes: nodes)
+    let total = cost.total(datacenters: datacenters, running: runningDatacenters)
+    let served = rate.perSecond / runningDatacenters
+    return Load(
+      name: rate.name, perSecond: rate.perSecond, cores: served * total.cpuMicroseconds / 1e6,
+      clientBitsPerSecond: served * 8 * cost.clientBytes, internodeBitsPerSecond: served * 8 * total.internodeBytes)
   }
 
   private subscript(assumption: Assumption) -> Double { values[assumption] ?? 0 }
@@ -92,23 +104,42 @@ public struct ClusterSize {
   private func percent(_ assumption: Assumption, of whole: Double) -> Double { whole * self[assumption] / 100 }
 
   /// A player sends a heartbeat each 20 s, with its position, and every third one with events.
-  private func rates(_ costs: Costs) throws(SizingFailure) -> [(name: String, perSecond: Double, writes: Bool)] {
+  private func rates() throws(SizingFailure) -> [Rate] {
+    let browsing = self[.subscribers] / 1e6 * self[.browsing]
+    let home = percent(.home, of: browsing)
+    let search = percent(.search, of: browsing)
+    let cold = percent(.cold, of: home)
+    let starts = streams / self[.minutes] / 60
+    var rates = [
+      Rate("home", home - cold), Rate("home_cold", cold), Rate("search", search),
+      Rate("profiles", max(0, browsing - home - search)), Rate("manifest", starts, writes: true),
+    ]
+    if costs.isPaced {
+      rates += [
+        Rate("artwork", cold * self[.images]), Rate("playlist", starts * self[.playlists]),
+        Rate("first_heartbeats", 2 * starts, writes: true), Rate("last_heartbeat", starts, writes: true),
+      ]
+    }
     // The player of an older release used three routes.
-    let hasHeartbeat = (try? costs.number("operations", "heartbeat", "cpu_us")) != nil
-    let steeringSeconds = try costs.interval("steering", inEarlierReleases: 10)
-    let refreshSeconds = try costs.interval("refresh", inEarlierReleases: 300)
+    let hasHeartbeat = costs.isPaced || (try? costs.number("operations", "heartbeat", "cpu_us")) != nil
     let intervals: [(name: String, seconds: Double)] =
       hasHeartbeat ? [("heartbeat", 20)] : [("position", 10), ("renewal", 20), ("events", 60)]
-    let browsing = self[.subscribers] / 1e6 * self[.browsing]
-    let (home, search) = (percent(.home, of: browsing), percent(.search, of: browsing))
-    let cold = percent(.cold, of: home)
-    return [
-      ("home", home - cold, false), ("home_cold", cold, false), ("search", search, false),
-      ("profiles", max(0, browsing - home - search), false), ("manifest", streams / self[.minutes] / 60, true),
-    ] + intervals.map { ($0.name, streams / $0.seconds, true) } + [
-      ("steering", self[.edge] > 0 ? streams / steeringSeconds : 0, false),
-      ("refresh", streams / refreshSeconds, true),
+    rates += intervals.map { Rate($0.name, streams / $0.seconds, writes: true) }
+    let steering = try streams / costs.interval("steering", inEarlierReleases: 10)
+    let refreshes = try streams / costs.interval("refresh", inEarlierReleases: 300)
+    return rates + [Rate("steering", self[.edge] > 0 ? steering : 0), Rate("refresh", refreshes, writes: true)]
+  }
+
+  /// What the size does not include.
+  public var omissions: [String] {
+    let always = [
+      "load balancers and TLS handshakes", "serving video and audio", "pages, scripts and browsers' token refreshes",
+      "sign-ins", "pauses and seeks", "billing", "DRM licences", "encoding", "training",
+      "repair, base backups and compaction of large tables",
+      "forwarding between datacenters and hints for a lost one", "rows other than viewings, events and titles",
     ]
+    let unpaced = ["TLS", "continuous backup", "artwork", "playlists", "a viewing's first and last heartbeats"]
+    return costs.isPaced ? always : unpaced + always
   }
 
   public var needs: [Need] {
@@ -119,8 +150,8 @@ public struct ClusterSize {
     }
     // What one node sends, another receives.
     let bits = loads.reduce(0.0) { $0 + $1.clientBitsPerSecond + 2 * $1.internodeBitsPerSecond }
-    let idleCores = nodes * growth.cost(of: .idle, nodes: nodes).cpuMicroseconds / 1e6
-    let connections = streams / max(1, datacenters - 1) / self[.streamsPerConnection]
+    let idleCores = nodes * (measuredIdleMicroseconds ?? growth.cost(of: .idle, nodes: nodes).cpuMicroseconds) / 1e6
+    let connections = streams / runningDatacenters / self[.streamsPerConnection]
     return [
       need("Cores", loads.map(\.cores).reduce(idleCores, +), "", perNode: 1),
       need("Disk", rowBytes * Self.copies, "B", perNode: self[.nodeDisk]),
@@ -150,6 +181,9 @@ public struct ClusterSize {
 
   public var streams: Double { percent(.streaming, of: self[.subscribers]) }
   public var datacenters: Double { self[.datacenters] }
+  private var runningDatacenters: Double { max(1, datacenters - 1) }
+  /// While a datacenter is lost.
+  public var streamsPerNode: Double { streams / runningDatacenters / nodes }
   /// In one datacenter; no two copies share one.
   public var machines: Double { max(Self.copies, machines(for: nodes)) }
   public func machines(for nodes: Double) -> Double { (nodes / self[.cores]).rounded(.up) }

@@ -1,5 +1,5 @@
-// What operations cost on three nodes, as `Tools/bench --services --output` writes it to `costs.json`, and at several
-// sizes, as `Tools/bench --scale --costs` adds it.
+// A costs file. `Tools/bench --size` writes `paced`, which has the cost of each request at its real pace. The rest is
+// from saturated nodes (`Tools/bench --services --output`) and from several sizes (`Tools/bench --scale --costs`).
 
 import Base
 
@@ -24,11 +24,14 @@ public struct Costs {
   public init(_ bytes: [UInt8]) throws(SizingFailure) {
     guard let json = try? JSON(parsing: bytes), let date = json["date"]?.string else {
       throw SizingFailure(
-        description: "the costs file must be JSON with a date; create one with Tools/bench --services --output")
+        description: "the costs file must be JSON with a date; create one with Tools/bench --size --output")
     }
     self.json = json
-    origin = date + (json["machine"]?.string.map { " (\($0))" } ?? "")
+    let source = json["paced"] ?? json
+    origin = (source["date"]?.string ?? date) + (source["machine"]?.string.map { " (\($0))" } ?? "")
   }
+
+  var isPaced: Bool { json["paced"] != nil }
 
   /// The keys under `scale`, each of which is a number of nodes.
   var measuredSizes: [(key: String, nodes: Double)] {

@@ -48,7 +48,7 @@ public struct Growth {
 
   private var lines: [Work: [Line]] = [:]
   /// The largest cluster that was measured.
-  public let measuredNodes: Double
+  private let measuredNodes: Double
 
   init(_ costs: Costs) throws(SizingFailure) {
     let sizes = costs.measuredSizes

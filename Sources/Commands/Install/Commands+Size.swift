@@ -15,7 +15,7 @@ extension Command {
       return OptionRule(name: assumption.option, value: "N", help: "\(meaning) (default: \(assumption.usual)).")
     }
     let costs = OptionRule(
-      name: "--costs", value: "FILE", help: "Measured costs from Tools/bench --services --output (default: built in).")
+      name: "--costs", value: "FILE", help: "Measured costs from Tools/bench --size --output (default: built in).")
     return .reporting(
       ["size"], "Estimates the machines, disk, CPU and network for a number of subscribers.",
       options: assumptions + [costs], notes: "Numbers may end in k, M, G, T or P."
@@ -69,7 +69,19 @@ extension Command {
       "media_bits_per_second": .number(size.mediaBitsPerSecond),
       "origin_bits_per_second": .number(size.originBitsPerSecond), "caveat": .string(sizeCaveat),
       "media_copies": .number(size.mediaCopies), "ceilings": .array(ceilings), "work": .object(work),
+      "streams_per_node": .number(size.streamsPerNode.rounded()),
+      "measured_streams_per_node": size.measuredStreamsPerNode.map(JSON.number) ?? .null,
+      "not_counted": .strings(size.omissions),
     ])
+  }
+
+  private static func conditions(of size: ClusterSize) -> String {
+    guard let measured = size.measuredStreamsPerNode else {
+      return "These costs are partly of saturated nodes, and each datacenter is charged for every write."
+        + " Tools/bench --size measures better ones."
+    }
+    return "A node is planned for \(Quantity.text(size.streamsPerNode.rounded())) streams. Heartbeats were measured at"
+      + " \(Quantity.text(measured)), with TLS and continuous backup."
   }
 
   private static func text(of size: ClusterSize) -> String {
@@ -97,8 +109,8 @@ extension Command {
       ceiling,
       "Media, in addition: \(Quantity.text(size.mediaBytes, "B")) in \(whole(size.mediaCopies)) copies;"
         + " \(bits(size.mediaBitsPerSecond)) to viewers, \(bits(size.originBitsPerSecond)) of it from the origin.",
-      "This extrapolates from clusters of up to \(whole(size.growth.measuredNodes)) nodes. \(sizeCaveat) Not counted:"
-        + " sign-ins, billing, encoding and training; rows other than viewings, events and titles.",
+      "This is an extrapolation. \(sizeCaveat) \(conditions(of: size))",
+      "Not counted: \(size.omissions.joined(separator: "; ")).",
     ] {
       text += TextTable.wrapped("", paragraph)
     }

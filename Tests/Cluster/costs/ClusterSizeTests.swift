@@ -67,6 +67,11 @@ import Testing
     #expect(try ClusterSize(Costs(Array(text.utf8)), assuming: [:]).loads.allSatisfy { $0.cores > 0 })
   }
 
+  @Test func costsThatAreNotPacedSayWhatTheyLack() throws {
+    let size = try size()
+    #expect(size.measuredStreamsPerNode == nil && size.omissions.contains("TLS") && size.omissions.contains("artwork"))
+  }
+
   @Test func theScarcestResourceDecidesAndThreeIsTheLeast() throws {
     #expect(try size([.nodeDisk: "10G"]).nodes == 4759)
     #expect(try size([.subscribers: "1.5k", .datacenters: "1"]).nodes == 3)
