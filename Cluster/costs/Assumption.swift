@@ -32,7 +32,7 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .browsing: ("240", 0...1e6, "browsing requests per second per million subscribers")
     case .home: ("50", 0...100, "% of browsing requests that are home pages")
     case .cold: ("20", 0...100, "% of home pages that miss the cache")
-    case .images: ("88", 0...10_000, "images that nodes serve for such a page")
+    case .images: ("88", 0...10_000, "images that nodes serve per uncached home page")
     case .search: ("30", 0...100, "% of browsing that is search (rest costed as profiles)")
     case .viewings: ("2", 0...1000, "viewings per day per active subscriber")
     case .minutes: ("45", 1...1440, "minutes per viewing")
