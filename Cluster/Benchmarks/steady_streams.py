@@ -47,9 +47,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--seconds", type=int, default=300, help="measured; a multiple of the period of a stream's deferred writes"
     )
-    parser.add_argument(
-        "--warm-up", type=int, default=140, help="seconds after the last start; events are summed two minutes late"
-    )
+    # Events are summed up to three minutes late, and round robin takes as long to visit nine nodes.
+    parser.add_argument("--warm-up", type=int, default=180, help="seconds after the last start")
     parser.add_argument("--binary", choices=[THIS, LAST], help="only this one, or only the last release")
     parser.add_argument("--in-turn", action="store_true", help="run one binary after the other, not side by side")
     parser.add_argument("--perf", type=Path, help="a folder for a `perf record` of each run's measured seconds")
