@@ -73,7 +73,13 @@ import World
     return (stream, try #require(try heartbeat(stream, lease: nil, at: 1, token: token()).json?["lease"]?.string))
   }
 
-  private var position: [String] { bed.rows("SELECT position_ms FROM marquee.bookmarks") }
+  /// As the export has it, which includes the journal.
+  private var position: [String] {
+    let person = Person(userID: UUID(user) ?? .blank, profileIDs: [UUID(user) ?? .blank])
+    let playback = host.services.first { "\(type(of: $0))" == "PlaybackService" }
+    let members = try? loop.run { try await playback?.data(about: person, before: .max) }
+    return JSON.object(members ?? [])["bookmarks"]?.array?.compactMap { $0["position_ms"]?.text } ?? []
+  }
 
   @Test func aCurrentLeaseCarriesATokenForAnHourAndForHeartbeatsOnly() throws {
     var (stream, lease) = try play()
