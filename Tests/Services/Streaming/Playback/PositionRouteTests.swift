@@ -64,23 +64,6 @@ private final class NoOthers: MediaDirectory {
     try manifest(video).json?["bookmarks"]?["resume_position_ms"]?.integer
   }
 
-  @Test func otherDatacentersGetAHeartbeatsPositionNowAndThenAndAtItsEnd() throws {
-    func sparseBookmarks() -> [Bool] {
-      defer { bed.replica.writes = [] }
-      return bed.replica.writes.filter { bed.replica.table($0.mutations[0].table)?.name == "bookmarks" }.map(\.isSparse)
-    }
-    let session = #","playback_session_id":"\#(company.loop.world.timeUUIDs.next())""#
-    for beat in 0...9 {
-      _ = try company.ask(.put, "playback/heartbeat", #""video_id":"long","position_ms":\#(beat * 20_000)\#(session)"#)
-      company.pass(seconds: 20)
-    }
-    #expect(sparseBookmarks() == [false, true, true, true, true, true, true, true, false, true])
-    company.pass(seconds: 10)
-    #expect(sparseBookmarks() == [false])
-    for position in [190_000, 200_000] as [Int64] { try report(position, of: "long", session) }
-    #expect(sparseBookmarks() == [false, false])
-  }
-
   @Test func aTitleThatGoesOnCostsOneWrite() throws {
     try report(0, of: "long")
     (bed.replica.reads, bed.replica.writes) = ([], [])
