@@ -31,9 +31,8 @@ let coldWhenSimulating = [
 /// The modules that statements and heartbeats spend their time in. Their release build is profile-guided.
 let profiled: Set<String> = [
   "Access", "AccountRecords", "Base", "CQL", "CQLServer", "Codec", "Coordinator", "Crypto", "Data", "Events", "Frames",
-  "HTTP", "HTTPServer", "Loop", "Paxos", "Peers", "Playback", "Query", "Replica", "Ring", "Sessions", "Slots",
-  "Storage",
-  "Titles", "Viewers", "Web", "World",
+  "HTTP", "HTTPServer", "Journal", "Loop", "Paxos", "Peers", "Playback", "Query", "Replica", "Ring", "Sessions",
+  "Slots", "Storage", "Titles", "Viewers", "Web", "World",
 ]
 /// The profile needs hidden compiler options, which another toolchain may lack.
 let usesProfile = Context.environment["MARQUEE_WITHOUT_PROFILE"] != "1"
@@ -185,15 +184,17 @@ let modules: [Module] = [
   Module("Sources/Services/Domain/Emails", imports: ["Base", "Branding", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Domain/AccountRecords", imports: ["Base", "Sessions", "Viewers", "Web", "World"], tests: nil),
+  Module("Sources/Services/Domain/Journal", imports: ["Base", "Sessions", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Domain/Slots",
-    imports: ["AccountRecords", "Base", "Crypto", "Media", "Sessions", "Titles", "Viewers", "Web", "World"], tests: nil),
+    imports: ["AccountRecords", "Base", "Crypto", "Journal", "Media", "Sessions", "Titles", "Viewers", "Web", "World"],
+    tests: nil),
   Module(
     "Sources/Services/Identity/Accounts",
     imports: [
       "Access", "AccountRecords", "Base", "Branding", "CQREncode", "Crypto", "Emails", "HTTP", "ICU", "Records",
       "Sessions", "Slots", "Viewers", "Web", "World",
-    ], tests: ["Media", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
+    ], tests: ["Journal", "Media", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
   Module(
     "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
   Module(
@@ -229,7 +230,8 @@ let modules: [Module] = [
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Events",
-    imports: ["Base", "Codec", "Crypto", "Ring", "Sessions", "Titles", "Viewers", "Web", "World"], system: ["Glibc"],
+    imports: ["Base", "Codec", "Crypto", "Journal", "Ring", "Sessions", "Titles", "Viewers", "Web", "World"],
+    system: ["Glibc"],
     tests: ["Coordinator", "Data", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Training",
@@ -263,7 +265,7 @@ let modules: [Module] = [
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback",
-    imports: ["AccountRecords", "Base", "Media", "Sessions", "Slots", "Titles", "Viewers", "Web", "World"],
+    imports: ["AccountRecords", "Base", "Journal", "Media", "Sessions", "Slots", "Titles", "Viewers", "Web", "World"],
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
@@ -315,7 +317,8 @@ let modules: [Module] = [
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
       "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "Home",
-      "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages", "Playback",
+      "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages",
+      "Playback",
       "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(

@@ -52,7 +52,7 @@ CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAM
 
 -- Where a profile left each title. Resuming reads one row, and Continue Watching one partition.
 CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed
-  BOOLEAN, updated_at TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
+  BOOLEAN, updated_at TIMESTAMP, journals MAP<UUID, BIGINT>, PRIMARY KEY ((profile_id), video_id));
 
 -- Where a profile left each episode, for two years, unless the series' bookmark is newer. A row with an empty
 -- episode_id says that the viewing history and other series' rows have been copied here. Its position_ms is a hash of

@@ -184,3 +184,8 @@ CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
 
 -- A row for each node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
+
+CREATE TABLE IF NOT EXISTS heartbeats (journal UUID, period BIGINT, kind TEXT, profile_id UUID, name BLOB, value BLOB, PRIMARY KEY ((journal, period),
+      kind, profile_id, name)) WITH default_time_to_live = 604800 AND gc_grace_seconds = 10800;
+
+CREATE TABLE IF NOT EXISTS heartbeat_journals (shard INT, journal UUID, host_id UUID, period BIGINT, PRIMARY KEY ((shard), journal)) WITH default_time_to_live = 604800;

@@ -18,6 +18,7 @@ import Encoding
 import Events
 import Fleet
 import Home
+import Journal
 import Launch
 import Licensing
 import Lists
@@ -54,6 +55,12 @@ struct Module {
       Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
+      Module(JournalService.self) { made in
+        JournalService(
+          journal: made.journal, clock: made.world.clock,
+          isLive: { [host = made.host] in host.liveAddress(of: $0) != nil },
+          isClockRight: { [host = made.host] in host.isClockRight })
+      },
       Module(OutageStartService.self) { $0.outageStarts },
       Module(EncodingService.self) { $0.encoding },
       Module(CatalogService.self) { $0.catalog },
@@ -178,19 +185,18 @@ final class Assembly {
     session: accountSession, clock: world.clock,
     settings: host.settings[StaffSettings.self])
 
+  fileprivate lazy var journal = HeartbeatJournal(
+    session: session.acting(for: .service("journal")), hostID: host.hostID, world: world
+  ) { [host] in host.featureLevel.allows(.heartbeatJournals) && host.isClockRight }
+
   private lazy var streams: Streams = {
-    let leases = StreamLeases(
-      session: accountSession, secrets: host.secrets, clock: world.clock,
-      isReliable: { [host] in host.isClockRight })
-    let watched = WatchedStreams(store: accountStore, world: world) { [host] in
-      host.isClockRight
-    }
-    return Streams(
-      store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing?.seller,
-      takeDowns: takeDowns,
-      addresses: addresses, grace: grace,
-      outageStarts: host.settings[PlaybackSettings.self].allowsOutageStarts ? OutageStarts(session: session) : nil,
-      clock: world.clock)
+    let renewals = StreamRenewals(
+      store: accountStore,
+      leases: StreamLeases(session: accountSession, journal: journal, addresses: addresses, world: world),
+      session: accountSession, seller: billing?.seller, takeDowns: takeDowns, secrets: host.secrets, world: world,
+      isClockRight: { [host] in host.isClockRight })
+    let allowsStarts = host.settings[PlaybackSettings.self].allowsOutageStarts
+    return Streams(renewals: renewals, grace: grace, outageStarts: allowsStarts ? OutageStarts(session: session) : nil)
   }()
 
   private lazy var streamChecks = StreamChecks(streams: streams, downloads: downloads, clock: world.clock)
@@ -305,7 +311,8 @@ final class Assembly {
     weak var edges: FleetService?
     let events = EventService(
       session: session, shelf: shelf, secrets: host.secrets, world: world, cluster: CountingCluster(host),
-      titles: catalog, experiments: home, rule: viewingRule, isEdge: { edges?.hasEdge(named: $0) ?? false },
+      journal: journal, titles: catalog, experiments: home, rule: viewingRule,
+      isEdge: { edges?.hasEdge(named: $0) ?? false },
       recorder: playbackLog)
     let fleet = FleetService(
       host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
@@ -330,7 +337,7 @@ final class Assembly {
       entropy: world.entropy)
     return PlaybackService(
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog,
-      version: catalogVersion, streams: streams,
+      version: catalogVersion, streams: streams, journal: journal,
       downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
       withholdsPlans: host.settings.withholdsPlans, edges: fleet, heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,

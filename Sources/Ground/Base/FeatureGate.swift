@@ -3,7 +3,7 @@
 
 public enum FeatureGate: String, CaseIterable, Sendable {
   case stripeDifferences, refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
-  case cachedTitleFacts, watchersInAccounts
+  case cachedTitleFacts, heartbeatJournals
   case imageVersions
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
@@ -17,7 +17,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .episodeLicensors: (6, "Viewing sums for each episode")
     case .imageVersions: (6, "Image URLs that name a version")
     case .cachedTitleFacts: (6, "Starts that take a title's rights and encode from memory")
-    case .watchersInAccounts: (6, "Heartbeats that need no read")
+    case .heartbeatJournals: (6, "Heartbeats that are stored in batches, and forwarded to their node")
     }
   }
 

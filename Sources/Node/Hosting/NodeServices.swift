@@ -27,6 +27,7 @@ public final class NodeServices {
   private let ownServices: [any Service]
   private let gate: ServiceGate
   private let readiness: Readiness
+  private let forwarder: RequestForwarder
   private let api: HTTPListener
   private let admin: HTTPListener
   /// Since 1970; 0 if this node has not crashed.
@@ -68,9 +69,17 @@ public final class NodeServices {
     let proxy = configuration.proxy
     let readiness = Readiness(node: node, services: services, gate: gate)
     self.readiness = readiness
+    let forwarder = RequestForwarder(peers: node.peers, metadata: node.metadata)
+    self.forwarder = forwarder
     func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
       var options = Self.options(for: kind, of: node, gate: gate, readiness: readiness)
       for service in services { service.configure(&options, for: kind) }
+      if kind == .api {
+        forwarder.dispatcher = Dispatcher(
+          table: RouteTable(table.routes.filter { $0.preferredNode != nil }), authorization: authorization,
+          options: options.forForwardedRequests, world: node.world)
+        options.forward = forwarder.forward
+      }
       let dispatcher = Dispatcher(
         table: table, authorization: authorization, options: options, world: node.world, logger: node.log)
       var limits = HTTPLimits()
@@ -166,6 +175,7 @@ public final class NodeServices {
   }
 
   private func stopNow(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
+    forwarder.dispatcher = nil
     gate.stop()
     host.jobRunner.stop()
     for service in services { service.stop() }

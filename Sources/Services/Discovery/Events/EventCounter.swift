@@ -17,7 +17,7 @@ final class EventCounter {
     self.cluster = cluster
     queues = WorkQueues("events", backlogHours: Quality.backlogHours, plan: plan, session: session, world: world)
     tree = SumTree(quality: quality, queues: queues, partialSums: PartialSums(session: session, spawner: world.spawner))
-    writer = EventWriter(quality: quality, plan: plan, queues: queues, session: session, clock: world.clock)
+    writer = EventWriter(plan: plan, queues: queues, session: session, clock: world.clock)
     sweeper = MinuteSweeper(
       tree: tree, plan: plan, queues: queues, cursors: CountCursors(session: session), clock: world.clock)
     worker = SumWorker(tree: tree, plan: plan, queues: queues, clock: world.clock)

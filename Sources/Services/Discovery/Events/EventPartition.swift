@@ -36,6 +36,9 @@ struct EventPartition: Hashable, Comparable {
   /// Since 1970; nil if it holds a whole hour.
   var minute: Int64? { shard < Self.hourShards ? nil : hour.number * 60 + Int64(shard % Self.hourShards) }
 
+  /// Those of its `PlaybackShard`, if it has a `minute`.
+  var bits: Int { Int.bitWidth - 1 - (shard / Self.hourShards).leadingZeroBitCount }
+
   var parent: SumNode { SumNode(hour: hour, above: shard) }
 }
 

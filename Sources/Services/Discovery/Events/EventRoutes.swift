@@ -31,7 +31,7 @@ extension EventService: Service {
         answers: [(204, "The events will be counted once."), (429, "The account is sending too many events.")]
           + Profile.refusals
       ) { request in
-        try await self.saveEvents(of: request)
+        try await self.saveEvents(of: request, isHeartbeat: false)
         // This may be the player's last request. If the write fails, a job retries it.
         try? await self.recorder?.save(request.json["playback_session_id"].uuid())
         return WebResponse(204)

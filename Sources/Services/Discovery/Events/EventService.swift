@@ -3,6 +3,7 @@
 
 import Base
 import Crypto
+import Journal
 import Sessions
 import Titles
 import Web
@@ -19,6 +20,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   let popularity: Popularity
   let quality: Quality
   let counter: EventCounter
+  let journaled: JournaledEvents
   let plan: ShardPlan
   let shelf: Shelf
   private let session: AvailableSession
@@ -36,7 +38,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   ///   - experiments: is told of each play too.
   public init(
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: CountingCluster,
-    titles: any TitleSource, experiments: any PlayCounter, rule: ViewingRule, isEdge: @escaping (String) -> Bool,
+    journal: HeartbeatJournal, titles: any TitleSource, experiments: any PlayCounter, rule: ViewingRule,
+    isEdge: @escaping (String) -> Bool,
     recorder: (any PlaybackRecorder)? = nil
   ) {
     self.rule = rule
@@ -52,6 +55,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, plan: plan)
     quality = Quality(session: session, strictSession: cluster.session, world: world)
     counter = EventCounter(quality: quality, plan: plan, cluster: cluster, session: session, world: world)
+    journaled = JournaledEvents(journal: journal, writer: counter.writer, clock: world.clock)
   }
 
   public static var tables: [ServiceTable] {
@@ -66,8 +70,13 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
       },
       BackgroundJob("size_event_shards", every: .seconds(2), round: plan.update(in:)),
       BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: counter.count(in:)),
+      BackgroundJob("write_events", every: JournaledEvents.interval, acceptsOneReplica: true) { _ in
+        try await self.journaled.writeAll()
+      },
     ]
   }
+
+  public func flush() async { try? await journaled.writeAll() }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("playback_events_total", "Player events accepted, including duplicates.", takenEvents)]
@@ -98,9 +107,11 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     try await quality.playedTimes(in: Hour(number: hour), each: each)
   }
 
-  public func playbackID(from id: UUID) -> UUID { plan.playbackID(from: id) }
+  public func playbackID(from id: UUID) -> UUID {
+    PlaybackShard.playbackID(from: id, bits: plan.bits, node: journaled.journal.id.low)
+  }
 
-  public func saveEvents(of request: WebRequest) async throws {
+  public func saveEvents(of request: WebRequest, isHeartbeat: Bool) async throws {
     var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
       throw Problem(
@@ -120,9 +131,16 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     // Licensors are paid by the time in these events.
     if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
     budgets.dropExcess(from: &batch, nowMilliseconds: world.clock.wallMilliseconds)
-    try await counter.writer.keep(batch, region: viewer.region)
+    try await store(EventReport(batch: batch, region: viewer.region), isHeartbeat: isHeartbeat)
     if canHavePlayed { try record(batch, of: request) }
     takenEvents += batch.events.count
+  }
+
+  private func store(_ report: EventReport, isHeartbeat: Bool) async throws {
+    guard !report.batch.events.isEmpty else { return }
+    let isQuiet = counter.writer.isQuiet()
+    if isHeartbeat, !isQuiet, await journaled.add(report) { return }
+    try await counter.writer.write([report], isQuiet: isQuiet)
   }
 
   /// An app that names only the series is taken to play the episode of its bookmark.

@@ -3,7 +3,6 @@
 
 import Base
 import Sessions
-import Titles
 import World
 
 /// Loop-bound.
@@ -14,8 +13,8 @@ final class EventWriter {
   private static let maxEagerBatches = 30
   /// A mark is good for the writes that begin within so long.
   private static let markSpan = Duration.seconds(15)
+  private static let partitionsAtOnce = 64
 
-  private let quality: Quality
   private let plan: ShardPlan
   private let queues: WorkQueues<SumTask>
   private let session: AvailableSession
@@ -25,8 +24,7 @@ final class EventWriter {
   private var markedSince: Instant
   private var batches = (minute: Int64(0), count: 0, countBefore: 0)
 
-  init(quality: Quality, plan: ShardPlan, queues: WorkQueues<SumTask>, session: AvailableSession, clock: any Clock) {
-    self.quality = quality
+  init(plan: ShardPlan, queues: WorkQueues<SumTask>, session: AvailableSession, clock: any Clock) {
     self.plan = plan
     self.queues = queues
     self.session = session
@@ -34,25 +32,40 @@ final class EventWriter {
     markedSince = clock.now
   }
 
-  func keep(_ batch: EventBatch, region: String) async throws {
-    guard !batch.events.isEmpty else { return }
-    let places = batch.events.map { EventPartition($0, of: batch, region: region) }
-    let rows = zip(batch.events, places).map { quality.insert($0, of: batch, region: region, into: $1) }
-    let partitions = places.count == 1 ? places : Set(places).sorted()
-    let shard = PlaybackShard(playbackID: batch.sessionID)
-    let isEager = countBatch() <= Self.maxEagerBatches && plan.queueCount == 1
-    let early = partitions.filter { isEager || !willBeSwept($0, of: shard) }
+  /// Counts a report.
+  /// - Returns: whether this node gets so few that each is written by itself.
+  func isQuiet() -> Bool { countBatch() <= Self.maxEagerBatches }
+
+  /// - Parameter isQuiet: as above.
+  func write(_ reports: [EventReport], isQuiet: Bool = false) async throws {
+    var rows: [EventPartition: [[CQLValue]]] = [:]
+    for report in reports {
+      for event in report.batch.events {
+        let partition = EventPartition(event, of: report.batch, region: report.region)
+        rows[partition, default: []].append(Quality.row(of: event, in: report, partition))
+      }
+    }
+    let partitions = rows.keys.sorted()
+    for start in stride(from: 0, to: partitions.count, by: Self.partitionsAtOnce) {
+      let some = Array(partitions[start...].prefix(Self.partitionsAtOnce))
+      let inserts = some.flatMap { SimpleStatement.batches(of: Quality.insertEvent, rows: rows[$0] ?? []) }
+      try await write(inserts, to: some, isEager: isQuiet && plan.queueCount == 1)
+    }
+  }
+
+  private func write(_ inserts: [SimpleStatement], to partitions: [EventPartition], isEager: Bool) async throws {
+    let early = partitions.filter { isEager || !willBeSwept($0) }
     let write = try await OutagePolicy.acceptingOneReplica {
       try await markAhead(early)
-      _ = try await session.skippingSync.execute(rows)
+      _ = try await session.skippingSync.execute(inserts)
     }
     let isUnsure = !write.hadQuorum
-    let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0, of: shard)) }
+    let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0)) }
     try await queues.post(missed.map { SumTask.count($0, needsAllReplicas: isUnsure) })
   }
 
-  private func willBeSwept(_ partition: EventPartition, of shard: PlaybackShard?) -> Bool {
-    guard let shard, let minute = partition.minute, plan.isSwept(bits: shard.bits, minute: minute) else { return false }
+  private func willBeSwept(_ partition: EventPartition) -> Bool {
+    guard let minute = partition.minute, plan.isSwept(bits: partition.bits, minute: minute) else { return false }
     return clock.wallMilliseconds < (minute + 1) * 60_000 + Self.onTimeMilliseconds
   }
 

@@ -19,7 +19,7 @@ final class Quality {
   private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
   private static let insertEdgeSums = insert(
     into: "marquee.playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
-  private static let insertEvent = insert(
+  static let insertEvent = insert(
     into: "marquee.playback_events",
     columns: ["hour", "shard", "playback_session_id", "sequence"] + groups
       + ["kind", "at", "duration_ms", "bitrate", "error", "edge"])
@@ -44,17 +44,15 @@ final class Quality {
     self.world = world
   }
 
-  func insert(_ event: PlaybackEvent, of batch: EventBatch, region: String, into partition: EventPartition)
-    -> SimpleStatement
-  {
-    SimpleStatement(
-      Self.insertEvent,
-      [
-        partition.hour.value, .int(partition.shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID),
-        .text(region), .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
-        .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
-        batch.edge.map { .text($0) } ?? .unset,
-      ])
+  /// The values of `insertEvent`.
+  static func row(of event: PlaybackEvent, in report: EventReport, _ partition: EventPartition) -> [CQLValue] {
+    let batch = report.batch
+    return [
+      partition.hour.value, .int(partition.shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID),
+      .text(report.region), .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
+      .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
+      batch.edge.map { .text($0) } ?? .unset,
+    ]
   }
 
   /// - Parameter consistency: nil for a local quorum.

@@ -56,7 +56,8 @@ final class ShardPlan {
 
   private var isTooSmall: Bool { (sizes.last?.bits ?? 0) < neededBits }
 
-  func playbackID(from id: UUID) -> UUID { PlaybackShard.playbackID(from: id, bits: sizes.last?.bits ?? neededBits) }
+  /// Those of a new playback.
+  var bits: Int { sizes.last?.bits ?? neededBits }
 
   func isSwept(bits: Int, minute: Int64) -> Bool {
     sizes.contains { $0.bits == bits && $0.since <= minute && minute < $0.until }

@@ -16,7 +16,6 @@ public struct AccountReadAhead {
 public final class AccountStore {
   private static let maxLateNoticeTries = 5
   private static let maxTries = 24
-  private static let maxWatchers = 8
   private static let crowded = QueryFailure.request(.overloaded("too many concurrent changes to one account"))
   private static let table = "marquee_strong.accounts"
   static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
@@ -98,20 +97,6 @@ public final class AccountStore {
 
   public func readAhead(_ userID: UUID) -> AccountReadAhead {
     AccountReadAhead(record: spawner.begin { try await self.read(userID) })
-  }
-
-  /// Has a stream's row name a node that is to hear of its end.
-  /// - Returns: false if the stream has ended, or has as many watchers as it may.
-  public func addWatcher(_ watcher: UUID, toStream id: UUID, of userID: UUID) async throws -> Bool {
-    try await change(userID) { record in
-      guard let watchers = record.streams.first(where: { $0.id == id })?.watchers else { return (false, []) }
-      if watchers.contains(watcher) { return (true, []) }
-      guard watchers.count < Self.maxWatchers else { return (false, []) }
-      let update = SimpleStatement(
-        "UPDATE \(Self.table) SET watchers = watchers + ? WHERE user_id = ? AND kind = 'stream' AND id = ?",
-        [.set([.uuid(watcher)]), .uuid(userID), .uuid(id)])
-      return (true, [update])
-    }
   }
 
   /// Changes an account by what it is at that moment.
@@ -273,6 +258,13 @@ extension AccountStore {
       ])
   }
 
+  /// Has a stream's row name a node's journal. That node then hears of the stream's end.
+  public static func add(watcher: UUID, toStream id: UUID, of userID: UUID) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE \(table) SET watchers = watchers + ? WHERE user_id = ? AND kind = 'stream' AND id = ?",
+      [.set([.uuid(watcher)]), .uuid(userID), .uuid(id)])
+  }
+
   public static func set(_ budget: StreamBudget, ofStream id: UUID, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "UPDATE \(table) SET turn = ?, used_at = ? WHERE user_id = ? AND kind = 'stream' AND id = ?",
@@ -388,7 +380,7 @@ extension AccountStore {
       One account's decisions, in one order: version is new with each change, which names the one before. By kind, a
       row is a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial
       number; lock_id the profile lock that it has opened),
-      a stream (with its lease, the plan that it began with, and the nodes that renew it from memory),
+      a stream (with its lease, the plan that it began with, and the journals of the nodes that batch its renewals),
       a download, a returned download
       that still counts (all three until held_until), or a profile. leaving is the email address's digest while
       the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at. A

@@ -1,4 +1,4 @@
-// Tells the nodes that remember an account's streams and plan when those change (`WatchedStreams`).
+// Tells the nodes that remember an account's streams and plan when those change (`RenewalCore`).
 //
 // A node has the stream's row name it before it reads the account. So a change either finds the node there and leaves a
 // notice in its inbox, or the node reads the change.
@@ -25,7 +25,7 @@ public struct AccountWatchers {
   }
 
   /// Nodes of the last release do not notify the watchers that a stream names.
-  public var isEnabled: Bool { featureLevel().allows(.watchersInAccounts) }
+  public var isEnabled: Bool { featureLevel().allows(.heartbeatJournals) }
 
   /// For a change of plan.
   /// - Throws: unless every watcher has its notice.

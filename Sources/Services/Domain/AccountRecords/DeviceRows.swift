@@ -92,7 +92,7 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   public var lockID: UUID?
   /// Nil unless the stream is metered.
   public var budget: StreamBudget?
-  /// The nodes that may renew it from memory (`AccountWatchers`).
+  /// The journals of the nodes that may renew it in batches, and from memory (`AccountWatchers`).
   public var watchers: [UUID] = []
 
   public init(id: UUID, sessionID: UUID?, device: String, videoID: String) {

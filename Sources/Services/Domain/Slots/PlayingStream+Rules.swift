@@ -8,6 +8,7 @@ import World
 
 extension PlayingStream {
   private static let lateMilliseconds: Int64 = 2_000
+  private static let maxWatchers = 8
 
   static func isTooOld(_ id: UUID, by clock: any Clock) -> Bool {
     guard let began = TimeUUIDs.milliseconds(of: id) else { return false }
@@ -24,6 +25,10 @@ extension PlayingStream {
     }
     return own + Self.lateMilliseconds < others && others <= clock.wallMilliseconds
   }
+
+  /// A start that needs the slot reads each watcher's journal. A metered stream has none, since its budget is read for
+  /// each renewal.
+  var hasRoomForWatcher: Bool { budget == nil && watchers.count < Self.maxWatchers }
 
   /// Whether it is metered, and has time and bytes left.
   func canResume(atMilliseconds now: Int64) -> Bool {

@@ -36,7 +36,7 @@ public struct ProvisionalStreams {
     let others = try await live(among: all.filter { !$0.isSameDevice(as: start.stream) })
     guard others.count < limit else { throw StreamRefusal.full(others) }
     var start = start
-    start.stream.heldUntilMilliseconds = clock.wallMilliseconds + Streams.leaseMilliseconds
+    start.stream.heldUntilMilliseconds = clock.wallMilliseconds + StreamLeases.milliseconds
     try await starts.add(start)
     return true
   }
@@ -69,7 +69,7 @@ public struct ProvisionalStreams {
     guard lease == nil else { return lease == Self.unconfirmedLease }
     // Its first heartbeat may come before the record does, from a node that is cut off.
     let age = clock.wallMilliseconds - (TimeUUIDs.milliseconds(of: id) ?? 0)
-    return starts != nil && age < Streams.leaseMilliseconds
+    return starts != nil && age < StreamLeases.milliseconds
   }
 
   /// Each device's newest.
@@ -91,8 +91,7 @@ public struct ProvisionalStreams {
   private func live(among streams: [PlayingStream]) async throws -> [PlayingStream] {
     var live: [PlayingStream] = []
     for stream in streams {
-      let extended = try await leases.lastKnownHeldUntilMilliseconds(of: stream.id) ?? 0
-      let end = max(stream.heldUntilMilliseconds, extended) + AccountStore.skewMilliseconds
+      let end = try await leases.lastKnownEnd(of: stream) + AccountStore.skewMilliseconds
       // Nothing extends the lease of a metered stream now, so it counts while it could play.
       if end > clock.wallMilliseconds || stream.canResume(atMilliseconds: clock.wallMilliseconds) {
         live.append(stream)

@@ -60,8 +60,9 @@ public final class StreamChecks: StreamAuthority {
       throw StreamRefusal.ended
     }
     guard budget.bytes > 0 else { throw StreamRefusal.budgetSpent }
-    let renewal = try await streams.renew(id, of: userID, sessionID: stream.sessionID, lease: leaseTokens.get(id))
-    leaseTokens.set(id, renewal.lease)
+    let request = StreamRenewals.Request(
+      id: id, userID: userID, sessionID: stream.sessionID, lease: leaseTokens.get(id))
+    leaseTokens.set(id, try await streams.renewals.renew(request).lease)
     var allowance = allowance(within: budget, at: now)
     if check.bytes > 0 { try await reserve(check, of: userID, into: &allowance) }
     return allowance

@@ -1,109 +1,127 @@
-// Extends a stream's lease with a plain write at QUORUM, instead of a lightweight transaction.
+// Where leases are extended outside the account: in a stream's own row, and in the journals that its account names.
 //
-// A node gives a stream's slot away only if it reads, after the lease has ended, that it was not extended. So an
-// extension is safe if a quorum had it before the lease ended. The player brings a signed token that says when that is.
-//
-// The write is sparse: in other datacenters it reaches only as many replicas as the quorum needs.
-//
-// The same row tells media servers when the stream was last renewed, so it is written only after every other check.
+// A slot is given away only after reading all of them at quorum, once the lease has ended. So an extension is safe if a
+// quorum had it before then. Media servers read the stream's own row alone.
 
 import AccountRecords
 import Base
-import Crypto
+import Journal
+import Media
 import Sessions
 import Web
 import World
 
-/// Loop-bound.
+/// Times are in milliseconds since 1970. Loop-bound.
 public final class StreamLeases {
+  /// A player renews every 20 seconds, or loses its slot within a minute.
+  static let milliseconds: Int64 = 45_000
   private static let table = "marquee_strong.stream_leases"
   private static let update = "UPDATE \(table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?"
-  private static let select = "SELECT held_until FROM \(table) WHERE stream_id = ?"
-  private static let signatureBytes = 16
+  private static let slowRead = QueryFailure.request(.overloaded("reading the leases took longer than they last"))
 
+  let journal: HeartbeatJournal
+  let addresses: MediaAddresses
   private let session: StrongSession
-  private let secrets: SecretRing
-  private let clock: any Clock
-  private let isReliable: () -> Bool
-  /// Milliseconds since 1970.
-  private var publishedAt = BoundedCache<UUID, Int64>(capacity: 32_768)
+  private let world: World
 
-  /// - Parameter isReliable: whether this node's clock agrees with the others'.
-  public init(session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool) {
+  public init(session: StrongSession, journal: HeartbeatJournal, addresses: MediaAddresses, world: World) {
     self.session = session
-    self.secrets = secrets
-    self.clock = clock
-    self.isReliable = isReliable
+    self.journal = journal
+    self.addresses = addresses
+    self.world = world
   }
 
-  func token(for stream: PlayingStream) -> String {
-    "\(stream.heldUntilMilliseconds).\(signature(stream.id, stream.heldUntilMilliseconds, secrets.first))"
+  // MARK: Writing
+
+  /// - Returns: false unless a quorum has it.
+  func writeToJournal(_ id: UUID, until: Int64) async -> Bool {
+    let entry = JournalEntry(JournalEntry.Key(.lease, name: id.bytes), timestampMicroseconds: until * 1000)
+    guard let receipt = journal.add(entry) else { return false }
+    receipt.release()
+    return await receipt.isStored()
   }
 
-  func isCurrent(_ token: String, for id: UUID) -> Bool { clock.wallMilliseconds < (end(of: id, token: token) ?? 0) }
-
-  /// - Parameters:
-  ///   - token: of the last renewal.
-  ///   - keptSeconds: how long the row is of use.
-  /// - Returns: false if the lease has to be renewed by a lightweight transaction instead.
-  func extend(_ id: UUID, token: String, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
-    guard let end = end(of: id, token: token) else { return false }
-    return try await extend(id, endingAt: end, until: until, keptSeconds: keptSeconds)
+  /// - Returns: false if too few replicas are up.
+  func writeToRow(_ id: UUID, until: Int64) async throws(QueryFailure) -> Bool {
+    try await session.skippingSync.writeAtQuorum(statement(id, until: until), isSparse: true)
   }
 
-  /// The same for a lease whose end this node knows.
-  func extend(_ id: UUID, endingAt end: Int64, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
-    guard isReliable(), clock.wallMilliseconds < end else { return false }
-    let statement = Self.statement(id, until: until, keptSeconds: keptSeconds)
-    return try await session.skippingSync.writeAtQuorum(statement, isSparse: true) && clock.wallMilliseconds < end
-  }
-
-  /// Copies a lease that a lightweight transaction has renewed, for media servers to read.
-  /// - Parameter intervalMilliseconds: nothing is written this soon after the stream's start or this node's last copy.
-  func publish(_ stream: PlayingStream, intervalMilliseconds: Int64, keptSeconds: Int64) async throws(QueryFailure) {
-    let now = clock.wallMilliseconds
-    let last = publishedAt.get(stream.id) ?? TimeUUIDs.milliseconds(of: stream.id) ?? 0
-    guard now - last >= intervalMilliseconds else { return }
-    let until = stream.heldUntilMilliseconds
-    let transaction = SimpleStatement(
+  /// Tells media servers of a lease that is stored elsewhere.
+  func publish(_ id: UUID, until: Int64) async throws(QueryFailure) {
+    guard try await !writeToRow(id, until: until) else { return }
+    // A transaction needs only most of the nodes that exist.
+    _ = try await session.settle(
       "UPDATE \(Self.table) USING TTL ? SET held_until = ? WHERE stream_id = ? IF held_until != ?",
-      [.int(keptSeconds), .timestamp(until), .uuid(stream.id), .timestamp(until)])
-    try await session.write(Self.statement(stream.id, until: until, keptSeconds: keptSeconds), or: transaction)
-    publishedAt.set(stream.id, now)
+      [keptSeconds, .timestamp(until), .uuid(id), .timestamp(until)])
   }
 
   /// Tells media servers of a renewal without a quorum. At worst it keeps a slot from being given away.
-  func publishToOneReplica(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) {
-    try session.remember("held_until", milliseconds: until, asResultOf: SimpleStatement(Self.select, [.uuid(id)]))
-    _ = try await session.atOneReplica(Self.statement(id, until: until, keptSeconds: keptSeconds))
+  func publishToOneReplica(_ id: UUID, until: Int64) async throws(QueryFailure) {
+    try session.remember("held_until", milliseconds: until, asResultOf: Self.row(of: id).statement)
+    _ = try await session.atOneReplica(statement(id, until: until))
   }
 
-  private static func statement(_ id: UUID, until: Int64, keptSeconds: Int64) -> SimpleStatement {
-    SimpleStatement(update, [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
+  private var keptSeconds: CQLValue { .int(addresses.lifetimeSeconds + 2 * Self.milliseconds / 1000) }
+
+  private func statement(_ id: UUID, until: Int64) -> SimpleStatement {
+    SimpleStatement(Self.update, [keptSeconds, .int(until * 1000), .timestamp(until), .uuid(id)])
   }
 
-  /// Since 1970; nil if the lease was never extended, or long ago.
-  func heldUntilMilliseconds(of id: UUID) async throws(QueryFailure) -> Int64? {
-    try await session.read(Self.select, [.uuid(id)]).first?.optional("held_until")
+  // MARK: Reading
+
+  /// Sorts streams by whether they hold their slots. The silent ones come with the real ends of their leases.
+  func sort(_ streams: [PlayingStream]) async throws -> (live: [PlayingStream], silent: [PlayingStream]) {
+    // Taken before the leases are read, so that every extension that was in time is seen.
+    let now = world.clock.wallMilliseconds
+    let limit = now - AccountStore.skewMilliseconds
+    let extended = try await world.spawner.map(streams, atOnce: max(1, streams.count)) { [self] stream in
+      var stream = stream
+      if stream.heldUntilMilliseconds <= limit {
+        stream.heldUntilMilliseconds = try await end(of: stream, at: now, by: session.readCommitted)
+      }
+      return stream
+    }
+    // By now, a period that held such an extension may have been deleted.
+    guard world.clock.wallMilliseconds < now + Self.milliseconds else { throw Self.slowRead }
+    return (extended.filter { $0.heldUntilMilliseconds > limit }, extended.filter { $0.heldUntilMilliseconds <= limit })
   }
 
-  func lastKnownHeldUntilMilliseconds(of id: UUID) async throws(QueryFailure) -> Int64? {
-    try await session.atOneReplica(SimpleStatement(Self.select, [.uuid(id)])).first?.optional("held_until")
+  /// When a stream's lease ends, as far as single replicas know.
+  func lastKnownEnd(of stream: PlayingStream) async throws -> Int64 {
+    try await end(of: stream, at: world.clock.wallMilliseconds, by: session.atOneReplica)
   }
 
-  private func end(of id: UUID, token: String) -> Int64? {
-    let parts = token.utf8.split(separator: UInt8(ascii: "."))
-    guard parts.count == 2, let end = Int64(Substring(parts[0])) else { return nil }
-    let isSigned = secrets.all.contains { equalInConstantTime(Array(signature(id, end, $0).utf8), Array(parts[1])) }
-    return isSigned ? end : nil
+  /// When the pass of the renewal in a stream's own row expires, in seconds since 1970; 0 if there is none.
+  func urlExpirySeconds(of id: UUID, isLastKnown: Bool) async throws(QueryFailure) -> Int64 {
+    let row = Self.row(of: id)
+    let end = isLastKnown ? try row.decode(await session.atOneReplica(row.statement)) : try await session.read(row)
+    return end.map { urlExpiryMilliseconds(heldUntil: $0) / 1000 } ?? 0
   }
 
-  private func signature(_ id: UUID, _ endMilliseconds: Int64, _ secret: [UInt8]) -> String {
-    var message = ByteWriter(reserving: 40)
-    message.append(utf8: "stream lease")
-    message.uuid(id)
-    message.int64(endMilliseconds)
-    return Hex.encode(Array(hmacSHA256(key: secret, message.bytes).prefix(Self.signatureBytes)))
+  func urlExpiryMilliseconds(heldUntil: Int64) -> Int64 {
+    heldUntil - Self.milliseconds + addresses.lifetimeSeconds * 1000
+  }
+
+  private func end(of stream: PlayingStream, at now: Int64, by read: @escaping (SimpleStatement) async throws -> Rows)
+    async throws -> Int64
+  {
+    let row = Self.row(of: stream.id)
+    let own = world.spawner.begin { try row.decode(await read(row.statement)) }
+    var end = stream.heldUntilMilliseconds
+    if !stream.watchers.isEmpty {
+      let first = JournalPeriod.number(atMilliseconds: now - Self.milliseconds - 2 * AccountStore.skewMilliseconds)
+      let last = JournalPeriod.number(atMilliseconds: now + AccountStore.skewMilliseconds)
+      let key = JournalEntry.Key(.lease, name: stream.id.bytes)
+      let batched = JournalTable.newest(key, in: stream.watchers, periods: first...last)
+      end = max(end, (try batched.decode(await read(batched.statement))?.timestampMicroseconds ?? 0) / 1000)
+    }
+    return max(end, try await own.result().get() ?? 0)
+  }
+
+  private static func row(of id: UUID) -> TableRead<Int64?> {
+    TableRead("SELECT held_until FROM \(table) WHERE stream_id = ?", [.uuid(id)]) { rows throws(QueryFailure) in
+      try rows.first?.optional("held_until")
+    }
   }
 }
 
@@ -112,7 +130,8 @@ extension StreamLeases {
     ServiceTable(
       "marquee_strong.stream_leases",
       """
-      Until when heartbeats have extended each stream's lease. The later of this and the account's row counts.
+      Until when heartbeats have extended each stream's lease. The latest of this, the account's row and the journals
+      that it names counts.
       """,
       """
       (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH gc_grace_seconds = 10800

@@ -28,8 +28,9 @@ public protocol PlayerEventSink: AnyObject {
   /// The ID for a new playback, which says where its events are stored (`PlaybackShard`).
   /// - Parameter id: a new version 1 UUID.
   func playbackID(from id: UUID) -> UUID
+  /// - Parameter isHeartbeat: whether they may share a batch of heartbeats.
   /// - Throws: 400 if they are malformed.
-  func saveEvents(of request: WebRequest) async throws
+  func saveEvents(of request: WebRequest, isHeartbeat: Bool) async throws
 }
 
 public protocol PlayArchive: AnyObject {

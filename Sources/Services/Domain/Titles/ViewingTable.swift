@@ -6,17 +6,38 @@ import Web
 
 /// A bookmark, or a row of the history. Each property throws unless the read has selected its column.
 public struct ViewingRow {
-  fileprivate let row: ResultRow
+  private let row: ResultRow
+  private var newer: (bookmark: Bookmark, writtenAtMicroseconds: Int64)?
+
+  fileprivate init(_ row: ResultRow) { self.row = row }
+
+  /// Replaces `bookmark` and `writtenAtMicroseconds` with those of a journal.
+  public mutating func overlay(_ bookmark: Bookmark, writtenAtMicroseconds: Int64) {
+    newer = (bookmark, writtenAtMicroseconds)
+  }
 
   public var profileID: UUID { get throws(QueryFailure) { try row.required("profile_id") } }
   public var videoID: String { get throws(QueryFailure) { try row.required("video_id") } }
   /// A bookmark's last report, or the start of a viewing.
   public var atMilliseconds: Int64 { get throws(QueryFailure) { try row.optional("at") ?? 0 } }
-  public var writtenAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("written_at") } }
+  public var writtenAtMicroseconds: Int64? {
+    get throws(QueryFailure) {
+      if let newer { return newer.writtenAtMicroseconds }
+      return try row.optional("written_at")
+    }
+  }
+
+  public var journals: [NamedJournal] {
+    get throws(QueryFailure) {
+      let periods: [UUID: Int64] = try row.required("journals")
+      return periods.sorted { $0.key < $1.key }.map { NamedJournal($0.key, stored: $0.value) }
+    }
+  }
 
   public var bookmark: Bookmark {
     get throws(QueryFailure) {
-      Bookmark(
+      if let newer { return newer.bookmark }
+      return Bookmark(
         episodeID: try row.optional("episode_id"), positionMilliseconds: max(0, try row.optional("position_ms") ?? 0),
         isCompleted: try row.optional("completed") ?? false)
     }
@@ -28,6 +49,27 @@ public struct ViewingRow {
     if found.episodeID == nil { found.episodeID = try videoID }
     return found.episodeID.map(episodeIDs.contains) == true ? found : nil
   }
+}
+
+/// A node's journal that has had positions of a bookmark, around one period.
+public struct NamedJournal {
+  public let journal: UUID
+  public let period: Int64
+  /// Whether the bookmark has the last of them.
+  public let isCaughtUp: Bool
+
+  public init(_ journal: UUID, period: Int64, isCaughtUp: Bool) {
+    self.journal = journal
+    self.period = period
+    self.isCaughtUp = isCaughtUp
+  }
+
+  fileprivate init(_ journal: UUID, stored: Int64) {
+    self.init(journal, period: Int64(min(stored.magnitude, UInt64(Int32.max))), isCaughtUp: stored < 0)
+  }
+
+  /// The negative one wins if two writes have the same timestamp.
+  fileprivate var stored: Int64 { isCaughtUp ? -period : period }
 }
 
 /// A bookmark with the time of its last report, or a row of the history with the time of its start.
@@ -59,6 +101,10 @@ public enum ViewingTable {
   private static let insertBookmark =
     "INSERT INTO marquee.bookmarks (profile_id, video_id, episode_id, position_ms, completed, updated_at)"
     + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
+  /// A journal keeps nothing for longer than a week.
+  private static let insertNamingJournal =
+    "BEGIN UNLOGGED BATCH \(insertBookmark); UPDATE marquee.bookmarks USING TTL 604800 SET journals[?] = ?"
+    + " WHERE profile_id = ? AND video_id = ?; APPLY BATCH"
   private static let insertViewing =
     "INSERT INTO marquee.viewing_history (profile_id, video_id, episode_id, progress_ms, completed, watched_at)"
     + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
@@ -78,18 +124,21 @@ public enum ViewingTable {
     """)
   public static let bookmarkTable = ServiceTable(
     "marquee.bookmarks",
-    "Where a profile left each title. Resuming reads one row, and Continue Watching one partition.",
+    """
+    Where a profile left each title. While it plays, the row may be five minutes of the title behind. journals then
+    names the partitions of marquee_strong.heartbeats that have the rest; a negative period has nothing newer.
+    """,
     """
     (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed BOOLEAN, updated_at TIMESTAMP,
-    PRIMARY KEY ((profile_id), video_id))
+    journals MAP<UUID, BIGINT>, PRIMARY KEY ((profile_id), video_id))
     """)
 
   // MARK: Reading
 
-  /// With `bookmark` and `writtenAtMicroseconds`.
+  /// With `bookmark`, `writtenAtMicroseconds` and `journals`.
   public static func bookmark(of videoID: String, profileID: UUID) -> TableRead<ViewingRow?> {
     TableRead(
-      "SELECT episode_id, position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
+      "SELECT episode_id, position_ms, completed, WRITETIME(completed) AS written_at, journals FROM marquee.bookmarks"
         + " WHERE profile_id = ? AND video_id = ?", [.uuid(profileID), .text(videoID)]
     ) { $0.first.map(ViewingRow.init) }
   }
@@ -99,7 +148,19 @@ public enum ViewingTable {
     rows(selectBookmarks, [.uuid(profileID)], limit: limit)
   }
 
-  /// The same for some titles.
+  /// Those that name a journal, with `videoID`, `writtenAtMicroseconds` and `journals`.
+  public static func journaledBookmarks(of profileID: UUID) -> TableRead<[ViewingRow]> {
+    TableRead(
+      "SELECT video_id, WRITETIME(completed) AS written_at, journals FROM marquee.bookmarks WHERE profile_id = ?",
+      [.uuid(profileID)]
+    ) { rows throws(QueryFailure) in
+      var found: [ViewingRow] = []
+      for row in rows.lazy.map(ViewingRow.init) where try !row.journals.isEmpty { found.append(row) }
+      return found
+    }
+  }
+
+  /// As `bookmarks(of:limit:)`, for some titles.
   public static func bookmarks(of profileID: UUID, in videoIDs: [String]) -> TableRead<[ViewingRow]> {
     rows(selectBookmarks + " AND video_id IN ?", [.uuid(profileID), .texts(list: videoIDs)], limit: nil)
   }
@@ -149,10 +210,13 @@ public enum ViewingTable {
 
   // MARK: Writing
 
-  public static func setBookmark(_ bookmark: Bookmark, of videoID: String, profileID: UUID, atMilliseconds: Int64)
-    -> SimpleStatement
-  {
-    SimpleStatement(insertBookmark, values(profileID, videoID, bookmark, atMilliseconds))
+  public static func setBookmark(
+    _ bookmark: Bookmark, of videoID: String, profileID: UUID, atMilliseconds: Int64, naming named: NamedJournal? = nil
+  ) -> SimpleStatement {
+    let values = values(profileID, videoID, bookmark, atMilliseconds)
+    guard let named else { return SimpleStatement(insertBookmark, values) }
+    return SimpleStatement(
+      insertNamingJournal, values + [.uuid(named.journal), .int(named.stored), .uuid(profileID), .text(videoID)])
   }
 
   /// - Parameter atMilliseconds: when the viewing began, which is part of its key.

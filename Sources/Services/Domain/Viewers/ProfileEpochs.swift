@@ -46,20 +46,27 @@ public final class ProfileEpochs {
   }
 
   /// To be called when the change is written.
-  /// - Parameter change: nil if it was not about one title.
-  public func advance(_ profileID: UUID, after change: ProfileChange? = nil) async throws(QueryFailure) {
+  /// - Parameters:
+  ///   - change: nil if it was not about one title.
+  ///   - skippingSync: for a change that was not synced either.
+  public func advance(_ profileID: UUID, after change: ProfileChange? = nil, skippingSync: Bool = false)
+    async throws(QueryFailure)
+  {
+    let session = skippingSync ? session.skippingSync : session
     // Of two changes that are logged at once, a reader could see the later and never look for the earlier.
     guard let change, logging.insert(profileID).inserted else {
-      return try await write([next(by: unloggedWriter, of: profileID)], of: profileID)
+      return try await write([next(by: unloggedWriter, of: profileID)], of: profileID, in: session)
     }
     defer { logging.remove(profileID) }
     let update = next(by: writer, of: profileID)
     try await write(
-      [ProfileChanges.insert(change, epoch: epoch, writer: writer, of: profileID), update], of: profileID)
+      [ProfileChanges.insert(change, epoch: epoch, writer: writer, of: profileID), update], of: profileID, in: session)
   }
 
   /// These rows have the same replicas as the change itself, so they tell whether it had a quorum.
-  private func write(_ statements: [SimpleStatement], of profileID: UUID) async throws(QueryFailure) {
+  private func write(_ statements: [SimpleStatement], of profileID: UUID, in session: AvailableSession)
+    async throws(QueryFailure)
+  {
     let served = try? await OutagePolicy.acceptingOneReplica { try await session.execute(statements) }
     if served?.hadQuorum != true { try await session.write(next(by: noQuorumWriter, of: profileID)) }
   }

@@ -76,6 +76,8 @@ public struct DispatcherOptions {
   public var gate: ((RequestHead, Route) -> WebResponse?)?
   /// May delay a request.
   public var hold: ((Route) async throws -> Void)?
+  /// Has a route's preferred node answer. It returns nil if this node is to.
+  public var forward: ((WebRequest, _ hostID: UUID) async -> WebResponse?)?
   /// The status with which requests are shed.
   public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.
@@ -85,6 +87,14 @@ public struct DispatcherOptions {
     self.audience = audience
     self.maxRequestsPerSecond = maxRequestsPerSecond
     self.proxies = proxies.compactMap(IPPrefix.init)
+  }
+
+  /// The node that forwards a request has limited its rate, and records it.
+  public var forForwardedRequests: DispatcherOptions {
+    var options = self
+    options.maxRequestsPerSecond = nil
+    options.recording = RecordingOptions()
+    return options
   }
 
   /// - Parameter refusal: says why no request is served now, if that is so.
@@ -260,6 +270,9 @@ public final class Dispatcher {
         authorization.watch(request.body, of: bearer)
       }
       try await readBody(of: &request, for: admitted.route)
+    }
+    if let hostID = admitted.route.preferredNode?(request), let response = await options.forward?(request, hostID) {
+      return response
     }
     try request.readQuery(admitted.route.query)
     if admitted.route.access == .profile, let account = admitted.bearer?.account {

@@ -240,6 +240,14 @@ public final class Route {
 
   private(set) var expiredTokens: (seconds: Int64, hasProof: (WebRequest) -> Bool)?
 
+  /// Lets the body name a node that answers for less than this one. Both may end up serving the request.
+  public func preferringNode(_ hostID: @escaping (WebRequest) -> UUID?) -> Route {
+    preferredNode = hostID
+    return self
+  }
+
+  public private(set) var preferredNode: ((WebRequest) -> UUID?)?
+
   /// Marks an open route that viewers' apps call. Those that take a viewer's token need no mark.
   public func forViewers() -> Route {
     isMarkedForViewers = true

@@ -114,7 +114,7 @@ public final class AccountService: Service {
   public var jobs: [BackgroundJob] {
     let follow = BackgroundJob("follow_sign_outs", every: SignOutList.interval) { _ in try await self.signOuts.follow()
     }
-    return [follow, outbox?.job].compactMap(\.self)
+    return [follow, streams.job, outbox?.job].compactMap(\.self)
   }
 
   public var gauges: [ServiceGauge] {

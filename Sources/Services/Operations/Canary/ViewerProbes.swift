@@ -78,11 +78,8 @@ public final class ViewerProbes {
     let now = clock.wallSeconds
     let token = bearerTokens.mint(
       BearerClaims(subject: "\(viewer)", audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: now + 60))
-    let fields = "Host: localhost\r\nAuthorization: Bearer \(token)\r\nContent-Length: \(bodyBytes)"
-    let bytes = [UInt8]("\(method.rawValue) \(path) HTTP/1.1\r\n\(fields)\r\n\r\n".utf8)
-    var parser = RequestParser()
-    unsafe parser.feed(bytes.span.bytes)
-    guard case .head(let head)? = try parser.next() else {
+    guard let head = RequestHead(method, path, fields: [("Authorization", "Bearer \(token)")], bodyBytes: bodyBytes)
+    else {
       throw ProbeFailure(description: "the probe's own request could not be parsed")
     }
     return head

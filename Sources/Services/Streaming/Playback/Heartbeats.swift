@@ -55,16 +55,27 @@ private struct HeartbeatAnswer: APIObject {
 
 /// Loop-bound.
 final class Heartbeats {
+  /// A heartbeat's position and events, while they are being saved side by side.
+  private struct Parts {
+    let position: Pending<Void>?
+    let events: Pending<Void>?
+
+    func answer() async -> HeartbeatAnswer {
+      var answer = HeartbeatAnswer()
+      if case .failure(let error) = await position?.result() { answer.positionProblem = Problem(error).json }
+      if case .failure(let error) = await events?.result() { answer.eventsProblem = Problem(error).json }
+      return answer
+    }
+  }
+
   private static let expiredTokenSeconds: Int64 = 3600
 
-  private let batcher: HeartbeatBatcher
   private let streams: any StreamSlots
   private let positions: Positions
   private let events: any PlayerEventSink
   private let spawner: Spawner
 
   init(streams: any StreamSlots, positions: Positions, events: any PlayerEventSink, world: World) {
-    batcher = HeartbeatBatcher(clock: world.clock, timers: world.timers)
     self.streams = streams
     self.positions = positions
     self.events = events
@@ -89,7 +100,6 @@ final class Heartbeats {
     ) { request in
       let report = try PositionReport(request: request.json)
       let profile = try request.profile
-      await self.batcher.follow(profile.id)
       let resumeMilliseconds = try await self.positions.store(report, for: profile, from: request.host)
       if report.isCompleted, let id = report.sessionID { try? await self.positions.recorder?.save(id) }
       let bookmarks = Manifest.Bookmarks(resumeMilliseconds: resumeMilliseconds)
@@ -109,14 +119,19 @@ final class Heartbeats {
       result: .response(HeartbeatAnswer.self)
     ) { try await self.heartbeat($0) }
     .takingExpiredTokens(forSeconds: Self.expiredTokenSeconds) { [streams] request in
-      var heartbeat = Heartbeat(parts: [])
-      guard (try? heartbeat.read(request.json)) != nil, let lease = heartbeat.lease else { return false }
-      return streams.isCurrent(lease: lease, of: heartbeat.streamID)
+      guard let id = try? request.json["playback_session_id"].uuid(), let lease = Self.lease(of: request) else {
+        return false
+      }
+      return streams.isCurrent(lease: lease, of: id)
     }
+    .preferringNode { Self.lease(of: $0).flatMap(LeaseToken.init)?.hostID }
+  }
+
+  private static func lease(of request: WebRequest) -> String? {
+    try? request.json.optional("lease")?.text(maxBytes: 128)
   }
 
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
-    try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
     guard heartbeat.isLast == true else { return WebResponse(try await renewAndSave(heartbeat, request)) }
@@ -131,35 +146,34 @@ final class Heartbeats {
   }
 
   private func renewAndSave(_ heartbeat: Heartbeat, _ request: WebRequest) async throws -> HeartbeatAnswer {
-    let beginSaving = { self.spawner.begin { await self.saveParts(of: request, isLast: heartbeat.isLast == true) } }
-    var saving = request.bearer?.isExpired == true ? nil : beginSaving()
+    let isLast = heartbeat.isLast == true
+    var parts = request.bearer?.isExpired == true ? nil : beginSavingParts(of: request, isLast: isLast)
     let renewal: StreamRenewal
     do {
-      renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) {
-        saving = saving ?? beginSaving()
-      }
+      renewal = try await streams.renew(
+        heartbeat.streamID, of: request.account, lease: heartbeat.lease, isHeartbeat: !isLast
+      ) { parts = parts ?? beginSavingParts(of: request, isLast: isLast) }
     } catch {
-      _ = await saving?.result()
+      _ = await parts?.answer()
       throw error
     }
-    var answer = try await (saving ?? beginSaving()).result().get()
+    var answer = await (parts ?? beginSavingParts(of: request, isLast: isLast)).answer()
     answer.renewal = renewal
     return answer
   }
 
-  private func saveParts(of request: WebRequest, isLast: Bool) async -> HeartbeatAnswer {
-    var answer = HeartbeatAnswer()
-    if request.json.optional("position_ms") != nil || request.json.optional("completed") != nil {
-      do {
-        var report = PositionReport(isHeartbeat: !isLast)
-        try report.read(request.json)
-        _ = try await positions.store(report, for: request.profile, from: request.host)
-      } catch { answer.positionProblem = Problem(error).json }
-    }
-    if request.json.optional("events") != nil {
-      do { try await events.saveEvents(of: request) } catch { answer.eventsProblem = Problem(error).json }
-    }
-    return answer
+  private func beginSavingParts(of request: WebRequest, isLast: Bool) -> Parts {
+    let hasPosition = request.json.optional("position_ms") != nil || request.json.optional("completed") != nil
+    let hasEvents = request.json.optional("events") != nil
+    return Parts(
+      position: hasPosition ? spawner.begin { try await self.savePosition(of: request, isLast: isLast) } : nil,
+      events: hasEvents ? spawner.begin { try await self.events.saveEvents(of: request, isHeartbeat: !isLast) } : nil)
+  }
+
+  private func savePosition(of request: WebRequest, isLast: Bool) async throws {
+    var report = PositionReport(isHeartbeat: !isLast)
+    try report.read(request.json)
+    _ = try await positions.store(report, for: request.profile, from: request.host)
   }
 }
 

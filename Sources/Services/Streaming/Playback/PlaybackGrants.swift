@@ -31,6 +31,7 @@ struct PlaybackGrants {
   let session: AvailableSession
   let shelf: Shelf
   let titles: TitleFactReader
+  let bookmarks: Bookmarks
   let positions: EpisodePositions
   let preferences: PreferenceStore
   let seller: (any PlanSeller)?
@@ -48,13 +49,13 @@ struct PlaybackGrants {
     }
     let preferred = world.spawner.begin { try await preferences.read(profile.id, inAccount: profile.userID) }
     let likelyID = shelf.series(of: request.videoID) ?? request.videoID
-    var row = try await session.read(ViewingTable.bookmark(of: likelyID, profileID: profile.id))
+    var row = try await bookmarks.newest(of: likelyID, profile)
     let likely = try beginReadingLikelyEpisode(of: likelyID, request, bookmark: row)
 
     // An encode without a catalogue entry is a film without a rating.
     let facts = try await holder.result().get()
     let title = facts.stored.title
-    if title.id != likelyID { row = try await session.read(ViewingTable.bookmark(of: title.id, profileID: profile.id)) }
+    if title.id != likelyID { row = try await bookmarks.newest(of: title.id, profile) }
     let isFilm = title.episodes.isEmpty
     // A title that nobody may play is refused as such, even to an account without a plan or a quorum.
     var restrictions = Restrictions(title)

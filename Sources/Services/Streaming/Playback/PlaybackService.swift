@@ -4,6 +4,7 @@
 // and available data"): it answers as long as one replica does (see `AvailableSession`).
 
 import Base
+import Journal
 import Media
 import Sessions
 import Slots
@@ -31,8 +32,8 @@ public final class PlaybackService: Service {
   /// - Parameter plays: is told when a playback has become a viewing.
   public init(
     session: AvailableSession, world: World, origins: MediaOrigins, signer: MediaSigner, shelf: Shelf,
-    titles: any TitleSource, version: CatalogVersion, streams: any StreamSlots, downloads: any DownloadSlots,
-    plays: any PlayCounter,
+    titles: any TitleSource, version: CatalogVersion, streams: any StreamSlots, journal: HeartbeatJournal,
+    downloads: any DownloadSlots, plays: any PlayCounter,
     rule: ViewingRule, events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
     edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
@@ -43,8 +44,8 @@ public final class PlaybackService: Service {
     let facts = TitleFactReader(
       titles: titles, session: session, shelf: shelf, version: version, world: world, featureLevel: featureLevel)
     let grants = PlaybackGrants(
-      session: session, shelf: shelf, titles: facts, positions: episodes, preferences: preferences, seller: seller,
-      withholdsPlans: withholdsPlans, world: world)
+      session: session, shelf: shelf, titles: facts, bookmarks: Bookmarks(session: session, clock: world.clock),
+      positions: episodes, preferences: preferences, seller: seller, withholdsPlans: withholdsPlans, world: world)
     let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
     decisions = DecisionLog(session: session, clock: world.clock)
     starts = StreamStarts(
@@ -52,7 +53,7 @@ public final class PlaybackService: Service {
       outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
       shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
-      session: session, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,
+      session: session, journal: journal, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,
       recorder: recorder, world: world, featureLevel: featureLevel)
     encodes = EditorsEncodes(session: session, signer: signer, origins: origins, heldEncode: heldEncode)
     history = ViewingHistory(session: session, shelf: shelf, positions: positions, world: world)
@@ -78,7 +79,7 @@ public final class PlaybackService: Service {
     ]
   }
 
-  public func flush() async { await positions.replicateAll() }
+  public func flush() async { try? await positions.endBeatingSittings() }
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     try await history.data(about: person, before: milliseconds)
@@ -88,6 +89,7 @@ public final class PlaybackService: Service {
   public func forget(account userID: UUID) async throws { try await decisions.forget(account: userID) }
 
   public func forget(profile profileID: UUID) async throws {
+    try await positions.bookmarks.deleteAllFromJournals(of: profileID)
     // Sent together, they share one sync of each replica's log.
     let deletions = ViewingHistory.deleteAll(of: profileID) + [PreferenceStore.delete(profileID)]
     _ = try await history.session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(history.world.clock))

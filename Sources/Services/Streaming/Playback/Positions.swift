@@ -1,8 +1,8 @@
-// Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
-// that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home
-// page follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
-// Other datacenters get those, and only one of the heartbeats in between. A position in a title that the profile could
-// not play (`ViewingRule`) is kept for resuming, and nothing else.
+// Where a profile is in a title. Each report is stored before it is answered. Most are heartbeats that say only that
+// the title goes on, and go into this node's journal. The bookmark (one row a title), the viewing history (one row a
+// sitting) and the home page follow at the first report, a seek, the end, each five minutes, and when the player falls
+// silent. The bookmark also follows at a pause, and at any report that is no heartbeat. A position in a title that the
+// profile could not play (`ViewingRule`) is kept for resuming, and nothing else.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
@@ -12,6 +12,7 @@
 // recent position there. For as long as it keeps finding one, it copies both to their episodes before it writes.
 
 import Base
+import Journal
 import Sessions
 import Titles
 import Viewers
@@ -40,13 +41,15 @@ final class Positions {
   static let maxReportAgeMilliseconds: Int64 = 30 * 86_400_000
   /// Who comes back to a title after so long plays it once more.
   private static let newPlayMicroseconds: Int64 = 3_600_000_000
-  private static let replicationsAtOnce = 64
+  private static let endedAtOnce = 64
 
   let recorder: (any PlaybackRecorder)?
   let episodes: EpisodePositions
   let epochs: ProfileEpochs
+  let bookmarks: Bookmarks
   var sittings = Sittings()
   private let session: AvailableSession
+  private let journal: HeartbeatJournal
   private let shelf: Shelf
   private let titles: any TitleSource
   private let plays: any PlayCounter
@@ -57,11 +60,13 @@ final class Positions {
   private var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
 
   init(
-    session: AvailableSession, shelf: Shelf, titles: any TitleSource, episodes: EpisodePositions,
+    session: AvailableSession, journal: HeartbeatJournal, shelf: Shelf, titles: any TitleSource,
+    episodes: EpisodePositions,
     plays: any PlayCounter, rule: ViewingRule, recorder: (any PlaybackRecorder)?, world: World,
     featureLevel: @escaping () -> FeatureLevel
   ) {
     self.session = session
+    self.journal = journal
     self.shelf = shelf
     self.titles = titles
     self.episodes = episodes
@@ -71,10 +76,8 @@ final class Positions {
     self.world = world
     self.featureLevel = featureLevel
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
-  }
-
-  func bookmark(of videoID: String, _ profile: Profile) async throws -> ViewingRow? {
-    try await session.acting(for: .user(profile.userID)).read(ViewingTable.bookmark(of: videoID, profileID: profile.id))
+    bookmarks = Bookmarks(session: session, clock: world.clock)
+    journal.replays[.position] = { [weak self] in try await self?.replay($0) }
   }
 
   /// Keeps where a profile is in a title.
@@ -110,26 +113,52 @@ final class Positions {
       if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
       sitting.watchedAt = last.watchedAt
       sitting.isCounted = last.isCounted
+      sitting.namedPeriod = last.namedPeriod
       await count(&sitting, of: length, for: profile, from: address)
       if last.sharesBookmark {
-        try await keepEpisodes(of: &sitting, replacing: bookmark(of: sitting.report.videoID, profile))
+        try await keepEpisodes(of: &sitting, replacing: bookmarks.newest(of: sitting.report.videoID, profile))
       }
       if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
         sitting.settledPosition = last.settledPosition
-        sitting.replicatedAt = last.replicatedAt(after: sitting)
-        sittings.set(sitting)
-        _ = try await session.skippingSync.execute(
-          sitting.bookmark, timestampMicroseconds: sitting.timestamp, isSparse: sitting.replicatedAt != nil)
+        try await goOn(sitting, after: last)
         return report.resumeMilliseconds
       }
       if !isLate, last.isPlayedOn(to: report) {
-        // The history catches up; the bookmark that stands is this player's, as it is for the reports between.
-        try await write(sitting, isNewest: true)
-        sittings.set(sitting)
+        try await catchUp(sitting, after: last)
         return report.resumeMilliseconds
       }
     }
     return try await settle(sitting, of: length, isLate: isLate, for: profile, from: address)
+  }
+
+  /// Stores a position for which the history can wait.
+  private func goOn(_ sitting: Sitting, after last: Sitting) async throws {
+    var sitting = sitting
+    if let period = journal.currentPeriod, sittings.get(sitting.key)?.mayJournal(sitting, in: period) == true {
+      sitting.receipt = journal.add(sitting.entry)
+      sittings.set(sitting)
+    }
+    if await sitting.receipt?.isStored() != true {
+      _ = try await session.skippingSync.execute(bookmark(of: &sitting), timestampMicroseconds: sitting.timestamp)
+      sitting.receipt.take()?.release()
+      sittings.set(sitting)
+    }
+    last.receipt?.release()
+  }
+
+  /// Brings the history up to a title that has played on. The bookmark is this player's, so it is not read. All writes
+  /// go out together: a home page that misses this position shows the last one.
+  private func catchUp(_ sitting: Sitting, after last: Sitting) async throws {
+    var sitting = sitting
+    let writes = [bookmark(of: &sitting)] + (sitting.isAllowed ? [sitting.history] : [])
+    let change = ProfileChange(.viewing, of: sitting.report.videoID)
+    let epoch = world.spawner.begin { [epochs, sitting] in
+      try await epochs.advance(sitting.profileID, after: change, skippingSync: true)
+    }
+    _ = try await session.skippingSync.execute(writes, timestampMicroseconds: sitting.timestamp)
+    sittings.set(sitting)
+    last.receipt?.release()
+    try await epoch.result().get()
   }
 
   /// Holds a report against the bookmark that stands, and writes all that follows from it.
@@ -137,7 +166,7 @@ final class Positions {
     _ sitting: Sitting, of length: TitleLength, isLate: Bool, for profile: Profile, from address: String
   ) async throws -> Int64 {
     var sitting = sitting
-    let row = try await bookmark(of: sitting.report.videoID, profile)
+    let row = try await bookmarks.newest(of: sitting.report.videoID, profile)
     let writtenAt = try row?.writtenAtMicroseconds ?? 0
     if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
     let isNewest = sitting.timestamp > writtenAt
@@ -150,14 +179,19 @@ final class Positions {
     }
     let countFailure = await count(&sitting, of: length, for: profile, from: address)
     let isSameEpisode = last?.episodeID == sitting.report.episodeID
+    sitting.namedPeriod = sittings.get(sitting.key)?.namedPeriod
     if isNewest { try await keepEpisodes(of: &sitting, replacing: row) } else { try await keepInEpisode(sitting) }
-    try await write(sitting, isNewest: isNewest)
+    try await write(&sitting, isNewest: isNewest)
     // No later report would count it, so the player must send this one again.
     if let countFailure, sitting.report.isCompleted { throw countFailure }
     guard isNewest else { return isSameEpisode ? last?.resumeMilliseconds ?? 0 : sitting.report.resumeMilliseconds }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting)
-    if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
+    if let replaced, replaced.watchedAt != sitting.watchedAt {
+      try? await end(replaced)
+    } else {
+      replaced?.receipt?.release()
+    }
     return sitting.report.resumeMilliseconds
   }
 
@@ -199,36 +233,71 @@ final class Positions {
       sitting.position, of: sitting.report.videoID, profileID: sitting.profileID, timestamp: sitting.timestamp)
   }
 
-  private func write(_ sitting: Sitting, isNewest: Bool) async throws {
-    let writes = (sitting.isAllowed ? [sitting.history] : []) + (isNewest ? [sitting.bookmark] : [])
+  private func write(_ sitting: inout Sitting, isNewest: Bool) async throws {
+    let writes = (sitting.isAllowed ? [sitting.history] : []) + (isNewest ? [bookmark(of: &sitting)] : [])
     if !writes.isEmpty { _ = try await session.execute(writes, timestampMicroseconds: sitting.timestamp) }
     try await epochs.advance(sitting.profileID, after: ProfileChange(.viewing, of: sitting.report.videoID))
   }
 
-  func endSilentSittings() async throws {
-    while let sitting = sittings.removeSilent(at: world.clock.now) {
-      try await end(sitting)
-      // Another device of the profile may be writing the bookmark through another node.
+  /// It names this node's journal if heartbeats will go on, and otherwise says that the journal has nothing newer.
+  private func bookmark(of sitting: inout Sitting) -> SimpleStatement {
+    let period = sitting.report.isHeartbeat && !sitting.report.isCompleted ? journal.currentPeriod : nil
+    let named = (period ?? sitting.namedPeriod).map { NamedJournal(journal.id, period: $0, isCaughtUp: period == nil) }
+    sitting.namedPeriod = period
+    if named?.isCaughtUp == true { sittings.forgetNamedPeriod(before: sitting) }
+    return ViewingTable.setBookmark(
+      sitting.position, of: sitting.report.videoID, profileID: sitting.profileID,
+      atMilliseconds: sitting.timestamp / 1000, naming: named)
+  }
+
+  // MARK: Ends
+
+  func endSilentSittings() async throws { try await endAll(sittings.removeSilent(at: world.clock.now)) }
+
+  /// Before the node stops.
+  func endBeatingSittings() async throws { try await endAll(sittings.removeBeating()) }
+
+  private func replay(_ entries: [JournalEntry]) async throws {
+    _ = try await world.spawner.map(entries, atOnce: Self.endedAtOnce) { [self] entry in
+      let sitting = try Sitting(entry, heardAt: world.clock.now)
+      let row = try await session.read(ViewingTable.bookmark(of: sitting.report.videoID, profileID: sitting.profileID))
+      // Most players have gone on at another node.
+      if let row, try row.bookmark.episodeID == sitting.report.episodeID,
+        try (row.writtenAtMicroseconds ?? 0) >= sitting.timestamp
+      {
+        return
+      }
+      sometimes("position replayed from a journal")
+      var written = sitting
+      try await write(&written, isNewest: true)
       try await keepInEpisode(sitting)
     }
   }
 
-  func replicateAll() async {
-    _ = try? await world.spawner.map(sittings.removeUnreplicated(), atOnce: Self.replicationsAtOnce) { [self] in
-      try? await replicate($0)
+  /// If one fails, its position is replayed from the journal later.
+  private func endAll(_ ended: [Sitting]) async throws {
+    let failures = try await world.spawner.map(ended, atOnce: Self.endedAtOnce) { [self] sitting -> (any Error)? in
+      do {
+        try await end(sitting)
+        // Another device of the profile may be writing the bookmark through another node.
+        try await keepInEpisode(sitting)
+        return nil
+      } catch { return error }
     }
+    for case let failure? in failures { throw failure }
   }
 
-  private func replicate(_ sitting: Sitting) async throws {
-    _ = try await session.skippingSync.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
-  }
-
-  /// Brings the history and other datacenters to where the bookmark is. If that fails, or the node dies first, the
-  /// history stays behind, and other datacenters do until a repair.
+  /// Brings the bookmark and the history to the last position.
   private func end(_ sitting: Sitting) async throws {
-    if sitting.replicatedAt != nil { try await replicate(sitting) }
-    guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
-    try await write(sitting, isNewest: false)
+    var last = sitting
+    last.report.isHeartbeat = false
+    let isBookmarkBehind = last.namedPeriod != nil || last.receipt != nil
+    if last.settledPosition != last.report.positionMilliseconds {
+      try await write(&last, isNewest: isBookmarkBehind)
+    } else if isBookmarkBehind {
+      _ = try await session.execute(bookmark(of: &last), timestampMicroseconds: last.timestamp)
+    }
+    last.receipt?.release()
   }
 
   /// When the session began, which is the history row's key: a player that reports every ten seconds writes one row

@@ -1,6 +1,7 @@
 // A player's reports, one after the other, as the node that takes them remembers them.
 
 import Base
+import Journal
 import Sessions
 import Titles
 
@@ -8,13 +9,12 @@ struct Sitting {
   struct Key: Hashable {
     var profileID: UUID
     var videoID: String
+
+    var inJournal: JournalEntry.Key { JournalEntry.Key(.position, profileID: profileID, name: Array(videoID.utf8)) }
   }
 
-  /// How far the history may be behind the bookmark: five minutes, and a twentieth of the title.
+  /// How far the history and the bookmark may be behind the player: five minutes, and a twentieth of the title.
   private static let maxLagMilliseconds: Int64 = 300_000
-  /// A heartbeat's position goes to other datacenters once theirs is this old, which is once between two
-  /// updates of the history.
-  private static let maxRemoteLagMicroseconds = maxLagMilliseconds * 1000 / 2
   /// After so long without a report, a player's node reads the bookmark again. It allows for clocks that differ.
   static let sharingMicroseconds: Int64 = 30_000_000
 
@@ -28,8 +28,10 @@ struct Sitting {
   var watchedAt: Int64
   /// The position that the history has, milliseconds.
   var settledPosition: Int64
-  /// The timestamp of the last bookmark that went to all datacenters; nil if that is this one.
-  var replicatedAt: Int64?
+  /// The period in which the bookmark has come to name this node's journal; nil if it does not.
+  var namedPeriod: Int64?
+  /// Set while only the journal has the position.
+  var receipt: HeartbeatJournal.Receipt?
   /// Until this timestamp, another device may be writing the same bookmark for another episode.
   var sharedUntil = Int64.min
   /// Whether the profile could play the title. If not, only the bookmark is written.
@@ -39,9 +41,6 @@ struct Sitting {
 
   var sharesBookmark: Bool { timestamp < sharedUntil }
   var key: Key { Key(profileID: profileID, videoID: report.videoID) }
-  var bookmark: SimpleStatement {
-    ViewingTable.setBookmark(position, of: report.videoID, profileID: profileID, atMilliseconds: timestamp / 1000)
-  }
   var history: SimpleStatement {
     ViewingTable.setViewing(position, of: report.videoID, profileID: profileID, atMilliseconds: watchedAt)
   }
@@ -63,10 +62,13 @@ struct Sitting {
     return !next.isCompleted && lag >= 0 && lag <= min(Self.maxLagMilliseconds, durationMilliseconds / 20)
   }
 
-  /// - Returns: `replicatedAt` for the next report, which is nil if that has to go to all datacenters.
-  func replicatedAt(after next: Sitting) -> Int64? {
-    let last = replicatedAt ?? timestamp
-    return next.report.isHeartbeat && next.timestamp - last < Self.maxRemoteLagMicroseconds ? last : nil
+  /// Whether the next report needs only the journal: it is no pause, seek or stop, and the bookmark leads to it.
+  func mayJournal(_ next: Sitting, in period: Int64) -> Bool {
+    guard let namedPeriod, next.timestamp > timestamp, next.report.isHeartbeat, isPlayedOn(to: next.report) else {
+      return false
+    }
+    let hasJustPaused = next.report.positionMilliseconds == report.positionMilliseconds && receipt != nil
+    return !hasJustPaused && (0...1).contains(period - namedPeriod)
   }
 
   /// Whether it has come there by playing, at twice the speed at most.
@@ -78,5 +80,32 @@ struct Sitting {
   var position: Bookmark {
     Bookmark(
       episodeID: report.episodeID, positionMilliseconds: report.positionMilliseconds, isCompleted: report.isCompleted)
+  }
+}
+
+// MARK: In a journal
+
+extension Sitting {
+  var entry: JournalEntry {
+    var writer = ByteWriter(reserving: 64)
+    writer.signedVarint(report.positionMilliseconds)
+    writer.signedVarint(watchedAt)
+    writer.flag(isAllowed)
+    writer.lengthPrefixed(report.episodeID ?? "")
+    return JournalEntry(key.inJournal, timestampMicroseconds: timestamp, value: writer.take())
+  }
+
+  init(_ entry: JournalEntry, heardAt: Instant) throws(DecodeError) {
+    self = try entry.value.withReader { (reader: inout ByteReader) throws(DecodeError) in
+      let report = PositionReport(
+        videoID: String(decoding: entry.key.name, as: UTF8.self), positionMilliseconds: try reader.signedVarint())
+      var sitting = Sitting(
+        profileID: entry.key.profileID, report: report, timestamp: entry.timestampMicroseconds, heardAt: heardAt,
+        watchedAt: try reader.signedVarint(), settledPosition: -1)
+      sitting.isAllowed = try reader.flag()
+      let episodeID = try reader.lengthPrefixedString()
+      sitting.report.episodeID = episodeID.isEmpty ? nil : episodeID
+      return sitting
+    }
   }
 }

@@ -11,7 +11,9 @@ struct Sittings {
 
   mutating func get(_ key: Sitting.Key) -> Sitting? { beating.get(key) ?? reporting.get(key) }
 
+  /// One that was overtaken while it was being written is dropped.
   mutating func set(_ sitting: Sitting) {
+    if let known = get(sitting.key), known.timestamp > sitting.timestamp { return }
     if sitting.report.isHeartbeat {
       beating.set(sitting.key, sitting)
       if reporting.count > 0 { reporting.remove(sitting.key) }
@@ -21,23 +23,33 @@ struct Sittings {
     }
   }
 
+  /// A heartbeat that overtakes this report must name the journal again.
+  mutating func forgetNamedPeriod(before later: Sitting) {
+    guard var known = get(later.key), known.timestamp <= later.timestamp else { return }
+    known.namedPeriod = nil
+    set(known)
+  }
+
   mutating func remove(_ key: Sitting.Key) {
     reporting.remove(key)
-    beating.remove(key)
+    beating.remove(key)?.receipt?.release()
   }
 
   /// Forgets those whose positions come with heartbeats.
-  /// - Returns: the ones that other datacenters are behind on, those that may have fallen silent first.
-  mutating func removeUnreplicated() -> [Sitting] {
+  mutating func removeBeating() -> [Sitting] {
     var found: [Sitting] = []
-    while let (_, sitting) = beating.removeOldest() {
-      if sitting.replicatedAt != nil { found.append(sitting) }
-    }
+    while let (_, sitting) = beating.removeOldest() { found.append(sitting) }
     return found
   }
 
-  mutating func removeSilent(at now: Instant) -> Sitting? {
-    if reporting.oldestValue?.isSilent(at: now) == true { return reporting.removeOldest()?.1 }
-    return beating.oldestValue?.isSilent(at: now) == true ? beating.removeOldest()?.1 : nil
+  mutating func removeSilent(at now: Instant) -> [Sitting] {
+    var found: [Sitting] = []
+    while reporting.oldestValue?.isSilent(at: now) == true, let (_, sitting) = reporting.removeOldest() {
+      found.append(sitting)
+    }
+    while beating.oldestValue?.isSilent(at: now) == true, let (_, sitting) = beating.removeOldest() {
+      found.append(sitting)
+    }
+    return found
   }
 }

@@ -32,6 +32,14 @@ struct ListedViewing: APIListItem {
 }
 
 extension ListedViewing {
+  /// As its bookmark will be.
+  fileprivate init(_ sitting: Sitting) {
+    self.init(
+      profileID: sitting.profileID, videoID: sitting.report.videoID,
+      positionMilliseconds: sitting.report.positionMilliseconds, atMilliseconds: sitting.timestamp / 1000,
+      episodeID: sitting.report.episodeID)
+  }
+
   /// For the rows of `ViewingTable.bookmarks` and `ViewingTable.history`.
   fileprivate static func all(in rows: Rows, of profileID: UUID) throws(QueryFailure) -> [ListedViewing] {
     try Viewing.all(in: rows).map {
@@ -79,7 +87,10 @@ struct ViewingHistory {
         ViewingTable.bookmarks(of: profileID).statement,
         ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows).statement,
       ])
-      bookmarks += try ListedViewing.all(in: found[0], of: profileID)
+      let journaled = try await positions.bookmarks.journaled(of: profileID)
+      bookmarks += try ListedViewing.all(in: found[0], of: profileID).map {
+        journaled[$0.videoID].map(ListedViewing.init) ?? $0
+      }
       let watched = try ListedViewing.all(in: found[1], of: profileID)
       let next = watched.count == Self.maxHistoryRows ? watched.last?.atMilliseconds : nil
       histories.append(ExportedHistory(profileID: profileID, watched: watched, continuesBeforeMilliseconds: next))
@@ -122,8 +133,12 @@ struct ViewingHistory {
 
   /// As if it had never been watched.
   private func removeViewings(of videoID: String, _ profile: Profile) async throws {
-    let writtenAt = try await positions.bookmark(of: videoID, profile)?.writtenAtMicroseconds
+    let row = try await positions.bookmarks.newest(of: videoID, profile)
+    let writtenAt = try row?.writtenAtMicroseconds
     let timestamp = max(session.nextTimestamp(), writtenAt ?? 0)
+    if let row {
+      try await positions.bookmarks.deleteFromJournals(row, of: videoID, profileID: profile.id, timestamp: timestamp)
+    }
     positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
     var episodeIDs: Set<String> = []
     if let series = shelf[videoID]?.card?.title, !series.episodes.isEmpty {

@@ -39,7 +39,7 @@ struct WatchedMarks {
       shelf.decision(on: id, for: viewer).isPlayable
     else { throw Problem(404, "no-episode", "No such episode", "Use the ID of an episode that the profile may play.") }
 
-    let row = try await positions.bookmark(of: seriesID, profile)
+    let row = try await positions.bookmarks.newest(of: seriesID, profile)
     let progress = try await positions.episodes.progress(in: series, of: profile.id, bookmark: row, only: [])
     let writtenAt = try row?.writtenAtMicroseconds ?? 0
     let timestamp = max(session.nextTimestamp(), writtenAt &+ 1)

@@ -105,12 +105,8 @@ public final class AvailableSession {
   }
 
   /// Writes as of a time, in microseconds since the Unix epoch.
-  /// - Parameter isSparse: as in `SessionOptions`.
-  public func execute(
-    _ statement: SimpleStatement, timestampMicroseconds: Int64, isSparse: Bool = false
-  ) async throws(QueryFailure) -> Rows {
-    var options = SessionOptions(timestampMicroseconds: timestampMicroseconds)
-    options.isSparse = isSparse
+  public func execute(_ statement: SimpleStatement, timestampMicroseconds: Int64) async throws(QueryFailure) -> Rows {
+    let options = SessionOptions(timestampMicroseconds: timestampMicroseconds)
     return try await suspend { run(statement, options, completion: $0) }.get()
   }
 

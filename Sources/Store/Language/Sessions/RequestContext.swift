@@ -90,7 +90,7 @@ public final class RequestContext {
     deadline = nil
   }
 
-  func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
+  public func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
 }
 
 extension SharedWork {

@@ -108,6 +108,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case failures = 58
   /// Asks for those of a node's settings that all nodes should share.
   case sharedSettings = 64
+  /// An HTTP request for the node that remembers its stream (`RequestForwarder`).
+  case forwardRequest = 65
 
   /// The connection that it goes over.
   public var lane: Lane {

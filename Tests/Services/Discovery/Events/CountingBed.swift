@@ -5,6 +5,7 @@ import Codec
 import Coordinator
 import Crypto
 import Data
+import Journal
 import Query
 import Sessions
 import TestCompany
@@ -63,7 +64,9 @@ final class CountingBed {
       isClockRight: { true })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in true })
+      cluster: cluster,
+      journal: HeartbeatJournal(session: company.session, hostID: .blank, world: company.loop.world) { true },
+      titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in true })
     let runner = JobRunner(world: company.loop.world, session: nil) {
       XXH3.hash($0) % UInt64(self.nodes.count) == number
     }
@@ -95,7 +98,10 @@ final class CountingBed {
     let json = try JSON(parsing: #"{\#(names),"device_type":"web","edge":"e1","events":[\#(event)]}"#)
     let batch = try EventBatch(RequestValue(json), now: now)
     let node = nextNode
-    try company.loop.run { try await node.counter.writer.keep(batch, region: "GB") }
+    let writer = node.counter.writer
+    try company.loop.run {
+      try await writer.write([EventReport(batch: batch, region: "GB")], isQuiet: writer.isQuiet())
+    }
   }
 
   func play(_ title: String, by account: Int) throws {

@@ -2,6 +2,7 @@
 
 import Base
 import Crypto
+import Journal
 import Query
 import Sessions
 import TestCompany
@@ -37,7 +38,9 @@ import World
       level: { .newest }, nodes: { ["dc1"] }, isClockRight: { true })
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      cluster: cluster, titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in false })
+      cluster: cluster,
+      journal: HeartbeatJournal(session: company.session, hostID: .blank, world: company.loop.world) { true },
+      titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in false })
     company.serve(service, owns: counts)
     return service
   }

@@ -7,6 +7,7 @@ import Branding
 import Crypto
 import Emails
 import HTTP
+import Journal
 import Media
 import Query
 import ServicesSchema
@@ -104,12 +105,15 @@ final class AccountBed {
     takeDowns = TakeDowns(
       session: strong, shelf: shelf, version: CatalogVersion(session: strong, world: loop.world) { false },
       world: loop.world)
+    let journal = HeartbeatJournal(session: available, hostID: UUID(high: 7, low: 7), world: loop.world) {
+      level.allows(.heartbeatJournals)
+    }
+    let addresses = MediaAddresses(secrets: secrets, lifetimeSeconds: 600)
+    let renewals = StreamRenewals(
+      store: store, leases: StreamLeases(session: strong, journal: journal, addresses: addresses, world: loop.world),
+      session: strong, seller: nil, takeDowns: takeDowns, secrets: secrets, world: loop.world, isClockRight: { true })
     streams = Streams(
-      store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
-      watched: WatchedStreams(store: store, world: loop.world) { true }, session: strong, seller: nil,
-      takeDowns: takeDowns,
-      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), grace: grace,
-      outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil, clock: clock)
+      renewals: renewals, grace: grace, outageStarts: allowsOutageStarts ? OutageStarts(session: available) : nil)
     titles = ShelvedTitles(shelf)
     downloadRules = DownloadRules(
       session: strong, shelf: shelf, titles: titles, takeDowns: takeDowns, seller: seller, world: loop.world)

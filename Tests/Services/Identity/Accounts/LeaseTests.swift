@@ -29,15 +29,15 @@ import Titles
     }
     let account = Account(userID: try id("user_id"), sessionID: try id("session_id"))
     bed.pass(.seconds(seconds))
-    return try bed.site.loop.run { try await bed.streams.renew(stream, of: account, lease: lease) }.lease
+    return try bed.site.loop.run { try await bed.streams.renew(stream, of: account, lease: lease, isHeartbeat: true) }
+      .lease
   }
 
   /// Every lightweight transaction changes it.
   private var version: [String] { bed.bed.rows("SELECT version FROM marquee_strong.accounts") }
 
   @Test func heartbeatsHoldTheSlotWithoutATransaction() throws {
-    // The second one has the stream name this node.
-    var lease = try renew(renew(nil))
+    var lease = try renew(nil)
     let before = version
     for _ in 0..<10 {
       lease = try renew(lease)

@@ -54,7 +54,8 @@ import Web
 
   private func renew(_ id: UUID, lease: String?, after seconds: Int) throws -> String {
     bed.pass(.seconds(seconds))
-    return try bed.site.loop.run { try await bed.streams.renew(id, of: userID, sessionID: sessionID, lease: lease) }
+    let request = StreamRenewals.Request(id: id, userID: userID, sessionID: sessionID, lease: lease)
+    return try bed.site.loop.run { try await bed.streams.renewals.renew(request) }
       .lease
   }
 

@@ -104,7 +104,9 @@ private final class ChangingSeller: PlanSeller {
     let watcher = UUID(high: 6, low: 7)
     let id = try #require(bed.bed.rows("SELECT id FROM marquee_strong.accounts").first.flatMap(UUID.init))
     let other = bed.anotherStore()
-    try start(on: "phone") { [userID] in _ = try await other.addWatcher(watcher, toStream: id, of: userID) }
+    try start(on: "phone") { [userID] in
+      try await other.change(userID) { _ in ((), [AccountStore.add(watcher: watcher, toStream: id, of: userID)]) }
+    }
     #expect(bed.bed.rows("SELECT watcher FROM marquee_strong.account_notices") == ["\(watcher)"])
   }
 }

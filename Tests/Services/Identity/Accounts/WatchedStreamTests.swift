@@ -26,7 +26,7 @@ import Testing
   private func isRenewed(after seconds: Int, as other: Account? = nil) -> Bool {
     bed.pass(.seconds(seconds))
     let renewal = try? bed.site.loop.run {
-      try await self.bed.streams.renew(self.streamID, of: other ?? self.account, lease: self.lease)
+      try await self.bed.streams.renew(self.streamID, of: other ?? self.account, lease: self.lease, isHeartbeat: true)
     }
     lease = renewal?.lease ?? lease
     return renewal != nil

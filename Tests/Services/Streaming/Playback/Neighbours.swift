@@ -2,6 +2,7 @@
 
 import AccountRecords
 import Base
+import Journal
 import Media
 import Sessions
 import Slots
@@ -27,14 +28,14 @@ extension StreamSlots {
   func readAhead(_ userID: UUID) -> AccountReadAhead? { nil }
   func isCurrent(lease: String, of id: UUID) -> Bool { false }
   func end(_ id: UUID, of userID: UUID) async throws {}
-  func renew(_ id: UUID, of account: Account, lease: String?, whenKnown: () -> Void) async throws
+  func renew(_ id: UUID, of account: Account, lease: String?, isHeartbeat: Bool, whenKnown: () -> Void) async throws
     -> StreamRenewal
   { throw Problem.notFound() }
 }
 
 final class NoEvents: PlayerEventSink {
   func playbackID(from id: UUID) -> UUID { id }
-  func saveEvents(of request: WebRequest) async throws { throw Problem.notFound() }
+  func saveEvents(of request: WebRequest, isHeartbeat: Bool) async throws { throw Problem.notFound() }
 }
 
 final class OneTitle: TitleSource {
@@ -75,6 +76,7 @@ extension PlaybackService {
       signer: MediaSigner(addresses, world: loop.world), shelf: shelf, titles: titles,
       version: CatalogVersion(session: session.strong, world: loop.world) { false },
       streams: streams,
+      journal: HeartbeatJournal(session: session, hostID: .blank, world: loop.world) { true },
       downloads: downloads,
       plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil },
       featureLevel: { .newest })

@@ -40,7 +40,7 @@ extension TableStore {
       "bookmarks",
       [
         ("position_ms", .bigint, 1_823_000), ("episode_id", .text, .null), ("completed", .boolean, false),
-        ("written_at", .bigint, 1),
+        ("written_at", .bigint, 1), ("journals", .map(.uuid, .bigint), .null),
       ])
   }
 }
@@ -282,7 +282,11 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func aFinishedTitleBeginsAnew() throws {
     let setup = try Setup()
     try setup.store.set(
-      "bookmarks", [("position_ms", .bigint, 5), ("episode_id", .text, .null), ("completed", .boolean, true)])
+      "bookmarks",
+      [
+        ("position_ms", .bigint, 5), ("episode_id", .text, .null), ("completed", .boolean, true),
+        ("journals", .map(.uuid, .bigint), .null),
+      ])
     #expect(try setup.manifest().bookmarks.resumeMilliseconds == 0)
     setup.store.rows["bookmarks"] = nil
     #expect(try setup.manifest().bookmarks.resumeMilliseconds == 0)

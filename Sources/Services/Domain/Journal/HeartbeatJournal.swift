@@ -1,0 +1,163 @@
+// Group commit for heartbeats. Their leases, positions and events go into one quorum write, to a partition of this
+// node's own, so that a heartbeat costs the same in a cluster of any size.
+//
+// Whoever adds an entry later writes it to its own table, and then releases it. `JournalService` replays the rest.
+
+import Base
+import Sessions
+import World
+
+/// Loop-bound.
+public final class HeartbeatJournal {
+  /// An entry's claim on its period.
+  public final class Receipt {
+    fileprivate let batch: Batch
+    private var isReleased = false
+
+    fileprivate init(_ batch: Batch) {
+      self.batch = batch
+      batch.period.unreleased += 1
+    }
+
+    /// Waits for the entry's batch.
+    /// - Returns: whether a quorum has it.
+    public func isStored() async -> Bool {
+      let isStored = if let known = batch.isStored { known } else { await suspend { batch.waiters.append($0) } }
+      if isStored { RequestContext.current?.served(at: .quorum) }
+      return isStored
+    }
+
+    /// The entry needs no replay: it is in its own table, or a later one has replaced it.
+    public func release() {
+      if !isReleased { batch.period.unreleased -= 1 }
+      isReleased = true
+    }
+  }
+
+  final class Period {
+    let listing: JournalTable.Listing
+    fileprivate(set) var unreleased = 0
+    fileprivate var isListed = false
+
+    init(_ listing: JournalTable.Listing) { self.listing = listing }
+  }
+
+  fileprivate final class Batch {
+    let period: Period
+    var entries: [JournalEntry] = []
+    var bytes = 0
+    var timer: TimerToken?
+    var waiters: [(Bool) -> Void] = []
+    var isStored: Bool?
+
+    init(_ period: Period) { self.period = period }
+  }
+
+  /// A batch is written this long after the one before, or at once if it is full.
+  public static let maxWait = Duration.milliseconds(300)
+  static let maxEntries = 64
+  private static let maxBytes = 64 << 10
+  /// A heartbeat that has waited alone shows that waiting does not pay, so none waits for this long.
+  private static let quietTime = Duration.seconds(2)
+  private static let maxEntriesPerHeartbeat = 3
+
+  /// New for each run of the node.
+  public let id: UUID
+  public let hostID: UUID
+  /// Each writes entries of its kind to their own table. It may get an entry again, or one that is outdated.
+  public var replays: [JournalEntry.Kind: ([JournalEntry]) async throws -> Void] = [:]
+  let table: JournalTable
+  /// Those that have not been deleted, oldest first.
+  private(set) var periods: [Period] = []
+  private let world: World
+  private let isAllowed: () -> Bool
+  private var gathering: Batch?
+  /// A period before this one may have been deleted, whatever the clock says.
+  private var firstUsablePeriod = Int64.min
+  private var nextWriteAt: Instant
+  private var quietUntil: Instant
+
+  /// - Parameter isAllowed: whether all nodes read journals, and this node's clock agrees with theirs.
+  public init(session: AvailableSession, hostID: UUID, world: World, isAllowed: @escaping () -> Bool) {
+    self.hostID = hostID
+    self.world = world
+    self.isAllowed = isAllowed
+    id = world.entropy.uuid()
+    table = JournalTable(session: session, world: world)
+    nextWriteAt = world.clock.now
+    quietUntil = world.clock.now
+  }
+
+  /// The period that an entry would go into now; nil if the journal takes none.
+  public var currentPeriod: Int64? {
+    let period = JournalPeriod.number(atMilliseconds: world.clock.wallMilliseconds)
+    guard isAllowed(), period >= firstUsablePeriod, period <= (periods.first?.listing.period ?? period) + 1 else {
+      return nil
+    }
+    return period
+  }
+
+  /// - Returns: nil if the journal takes no entry now.
+  public func add(_ entry: JournalEntry) -> Receipt? {
+    guard let number = currentPeriod else { return nil }
+    let batch = gathering.flatMap { $0.period.listing.period == number ? $0 : nil } ?? beginBatch(in: number)
+    batch.entries.append(entry)
+    batch.bytes += entry.key.name.count + entry.value.count
+    if batch.entries.count >= Self.maxEntries || batch.bytes >= Self.maxBytes {
+      gathering = nil
+      write(batch, after: .zero)
+    }
+    return Receipt(batch)
+  }
+
+  func forget(_ deleted: Period) {
+    firstUsablePeriod = max(firstUsablePeriod, deleted.listing.period + 1)
+    periods.removeAll { $0 === deleted }
+  }
+
+  private func beginBatch(in number: Int64) -> Batch {
+    if periods.last?.listing.period != number {
+      periods.append(Period(JournalTable.Listing(journal: id, hostID: hostID, period: number)))
+      firstUsablePeriod = number
+    }
+    let batch = Batch(periods[periods.count - 1])
+    let now = world.clock.now
+    gathering = batch
+    write(batch, after: now < quietUntil ? .zero : max(.zero, nextWriteAt - now))
+    return batch
+  }
+
+  private func write(_ batch: Batch, after delay: Duration) {
+    if let timer = batch.timer { world.timers.cancel(timer) }
+    batch.timer = world.timers.schedule(after: delay) { [self] in
+      let now = world.clock.now
+      if gathering === batch { gathering = nil }
+      if delay > Self.maxWait / 2, batch.entries.count <= Self.maxEntriesPerHeartbeat {
+        quietUntil = now + Self.quietTime
+      }
+      nextWriteAt = now + Self.maxWait
+      RequestContext(id: "heartbeats", priority: .streaming).starting {
+        _ = world.spawner.spawn { await self.finish(batch, isStored: (try? self.store(batch)) == true) }
+      }
+    }
+  }
+
+  private func store(_ batch: Batch) async throws -> Bool {
+    let period = batch.period
+    if !period.isListed {
+      try await table.add(period.listing)
+      period.isListed = true
+    }
+    guard try await table.add(batch.entries, to: period.listing) else { return false }
+    let end = JournalPeriod.endMilliseconds(of: period.listing.period)
+    return world.clock.wallMilliseconds < end + JournalPeriod.lateMilliseconds
+  }
+
+  private func finish(_ batch: Batch, isStored: Bool) {
+    let waiters = batch.waiters
+    batch.isStored = isStored
+    batch.entries = []
+    batch.waiters = []
+    for resume in waiters { resume(isStored) }
+  }
+}
