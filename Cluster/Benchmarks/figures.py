@@ -2,29 +2,23 @@
 
 store         CPU per read and write on one node and on three, in turns with a warmed Cassandra
 instructions  instructions per read and write, which `Tools/test --all instructions` compares with
-services      CPU and bytes per request, at two sizes of cluster, which `marquee size` goes by
+services      CPU and bytes per request on saturated nodes, disk space, and two sizes of cluster
 
 Nothing else may run on the machine. It takes half an hour or more on two cores.
 """
 
 import argparse
-import datetime
 import json
-import os
-import re
-import statistics
 import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
-import cluster as harness
 import counts
 import figure_tables
 import large
 import pairs
 import scale
-import streaming
 from bars import Bar, run_benchmark
 from cluster import expect
 from scale_runs import run_real
@@ -32,12 +26,6 @@ from scale_runs import run_real
 PARTS = ["store", "instructions", "services"]
 PAIRS = 5
 Json = dict[str, Any]
-
-
-def origin() -> Json:
-    model = re.findall(r"(?m)^model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
-    machine = f"{len(os.sched_getaffinity(0))} cores of {model[0] if model else os.uname().machine}"
-    return {"date": str(datetime.datetime.now(datetime.UTC).date()), "machine": machine}
 
 
 def store(directory: Path, peers: str) -> Json:
@@ -64,12 +52,9 @@ def services(directory: Path, peers: str) -> Json:
     subprocess.run([*command, "--only", "frame", "search", "home", "playback"], check=False)
     expect(file.exists(), "the services' benchmark has failed")
     scale.write_costs(file, {nodes: run_real(directory, nodes, with_viewers=True) for nodes in scale.FITTED}, file)
-    with streaming.playing(directory / "streams", harness.MARQUEE, harness.NETWORK, nodes=3, rate=0) as stream:
-        audience = stream.audience
-        intervals = {"steering": audience.steering_seconds, "refresh": 60 * audience.refresh_minutes}
-        minutes = [stream.minute_us() for _ in range(3 * streaming.MINUTES)][streaming.MINUTES :]
-    costs: Json = json.loads(file.read_text())
-    return costs | {"interval_s": intervals, "stream_minute_cpu_us": round(statistics.mean(minutes))}
+    # What `Tools/bench --size` has recorded stays.
+    costs: Json = json.loads(figure_tables.FILES["services"].read_text()) | json.loads(file.read_text())
+    return costs
 
 
 def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
@@ -79,12 +64,11 @@ def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
         "services": lambda: services(directory, arguments.peers),
     }
     for part in arguments.only:
-        figures = measures[part]() | origin()
+        figures = measures[part]() | figure_tables.origin()
         file = figure_tables.FILES[part]
         (arguments.output / file.name if arguments.output else file).write_text(json.dumps(figures, indent=2) + "\n")
     if not arguments.output:
-        for page, text in figure_tables.pages().items():
-            page.write_text(text)
+        figure_tables.write_pages()
     return []
 
 

@@ -55,7 +55,7 @@ public struct SignIn: Equatable, Sendable, APIListItem {
     field("device", &device, "The device name.")
     field("esn", &esn, "The device's serial number, if it sent one.")
     field("signed_in_at_ms", &createdMilliseconds)
-    field("used_at_ms", &usedMilliseconds)
+    field("used_at_ms", &usedMilliseconds, "The last refresh. A browser's may be up to an hour later.")
     field("is_this", &isCaller, "Whether this is the session making the request.")
   }
 }
@@ -92,7 +92,7 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   public var lockID: UUID?
   /// Nil unless the stream is metered.
   public var budget: StreamBudget?
-  /// The nodes that may renew it from memory (`AccountWatchers`).
+  /// The journals of the nodes that may renew it in batches, and from memory (`AccountWatchers`).
   public var watchers: [UUID] = []
 
   public init(id: UUID, sessionID: UUID?, device: String, videoID: String) {

@@ -128,13 +128,15 @@ public struct APIFields {
     }
   }
 
+  private static let usualMembers = 6
+
   fileprivate let action: Action
   fileprivate var members: [JSON.Member] = []
   fileprivate var schema: [RouteField] = []
   fileprivate var names: [String] = []
   /// The first field of a request that was refused.
   fileprivate var problem: Problem?
-  /// False once a stored field has had another type.
+  /// False once a stored field has had another type, or a request's field was refused.
   fileprivate var isSound = true
 
   /// Writes a part of an object's fields.
@@ -154,13 +156,14 @@ public struct APIFields {
     read: ((RequestValue) throws -> Value)? = nil
   ) {
     if presence == .responseOnly, action.isRequest { return }
-    let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
     switch action {
     case .write:
       let json = value.apiJSON
       if case .null = json, presence != .nullable { return }
+      if members.isEmpty { members.reserveCapacity(Self.usualMembers) }
       members.append(JSON.Member(name, json))
     case .describe(let isRequest):
+      let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
       let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain
       schema.append(
@@ -168,19 +171,29 @@ public struct APIFields {
     case .nameRequestFields:
       names.append(name)
     case .readResponse(let json):
-      if let member = json[name], let found = Value.apiValue(member) { value = found }
+      if let member = json[name] { _ = Self.overwrite(&value, with: member, isStored: false) }
     case .readStored(let json):
       guard let member = json[name], member != .null || presence != .nullable else { return }
-      if let found = Value.storedValue(member) { value = found } else { isSound = false }
+      if !Self.overwrite(&value, with: member, isStored: true) { isSound = false }
     case .readRequest(let request):
-      guard problem == nil else { return }
-      if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }
+      let isOptional = presence == .defaulted || Value.isAPIOptional
+      guard isSound, let member = isOptional ? request.optional(name) : request[name] else { return }
       do {
-        if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
+        if let read { value = try read(member) } else { value = try Value(request: member) }
       } catch {
+        isSound = false
         problem = error as? Problem ?? .inside("\(error)")
       }
     }
+  }
+
+  /// Not inlined: a function that has a `Value?` looks that type up on entry, and so would each field that is written.
+  /// - Returns: false if the JSON has another type.
+  @inline(never)
+  private static func overwrite<Value: APIValue>(_ value: inout Value, with json: JSON, isStored: Bool) -> Bool {
+    guard let found = isStored ? Value.storedValue(json) : Value.apiValue(json) else { return false }
+    value = found
+    return true
   }
 
   /// Declares the `profile_id` of a request whose handler gets it as `WebRequest.profile`.
