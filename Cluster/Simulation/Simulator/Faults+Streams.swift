@@ -11,13 +11,15 @@ extension Faults {
     var hasStruck = false
     // A heartbeat that comes late and is then held up is stored after its lease has ended.
     let awaitsLateOne = random.oneIn(2)
-    runner.onHeartbeatSent = { [unowned self] node, isLate in
-      guard isLate || !awaitsLateOne else { return }
+    runner.onHeartbeatSent = { [unowned self] hostID, isLate in
+      let host = cluster.hosts.first { $0.node?.metadata.snapshot.localHostID == hostID }
+      guard let host, isLate || !awaitsLateOne else { return }
       runner.onHeartbeatSent = nil
       hasStruck = true
-      let delay = Int64(random.below(random.oneIn(2) ? 3_000 : 400_000)) * 1_000
-      cluster.simulation.schedule(after: delay) { [self] in
-        if !isOver { end = strike(cluster.hosts[node]) }
+      // A heartbeat takes some 3 ms to arrive, and as long again for each read or write.
+      let delay = Int64(2_000 + random.below(awaitsLateOne || random.oneIn(2) ? 6_000 : 400_000)) * 1_000
+      cluster.simulation.schedule(after: delay) {
+        if !isOver { end = strike(host) }
       }
     }
     return { [self] in

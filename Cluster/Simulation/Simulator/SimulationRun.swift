@@ -7,6 +7,7 @@ import Base
 import Checkers
 import Data
 import Node
+import Playback
 import Ring
 import Workloads
 import World
@@ -64,6 +65,10 @@ public final class SimulationRun {
       cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug)
     }
     if swarm.isHotRow { cluster.separateDatacenters() }
+    if swarm.isStreaming, seed % 4 < 2 {
+      // With a short media pass, every lease or every second one goes to the stream's own row, not to a journal.
+      cluster.configure = { $0.services[PlaybackSettings.self].mediaPassSeconds = seed % 4 == 0 ? 50 : 150 }
+    }
     client = cluster.makeClientWorld()
     var options = cluster.workloadOptions
     options.clients = swarm.clients

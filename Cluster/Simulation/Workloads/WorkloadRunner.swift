@@ -54,7 +54,7 @@ public final class WorkloadRunner {
   /// A batch is on its way to this node.
   public var onBatchSent: ((_ node: Int) -> Void)?
   /// A heartbeat is on its way, for a stream that this node batches. A late one's lease is about to end.
-  public var onHeartbeatSent: ((_ node: Int, _ isLate: Bool) -> Void)?
+  public var onHeartbeatSent: ((_ hostID: UUID, _ isLate: Bool) -> Void)?
   /// Whether any node knows of ranges that pass to another.
   public var areRangesMoving: () -> Bool = { false }
   private(set) var isStopped = false

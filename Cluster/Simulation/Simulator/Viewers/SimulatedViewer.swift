@@ -78,7 +78,7 @@ final class SimulatedViewer {
     if now > bufferedUntil, revocation == nil {
       run.history.stalled(at: now, why: "viewer \(account.number): \(answer.text)")
     }
-    if answer.isSuccess, let revokedAt, began > max(revokedAt, stream.renewedAt) + Double(ViewerRun.passSeconds) + 30 {
+    if answer.isSuccess, let revokedAt, began > max(revokedAt, stream.renewedAt) + Double(run.passSeconds) + 30 {
       run.history.fail("media was served after a revoked stream's last pass", at: began)
     }
     if answer.isSuccess || now > bufferedUntil { bufferedUntil = max(now, bufferedUntil) + Self.segmentSeconds }

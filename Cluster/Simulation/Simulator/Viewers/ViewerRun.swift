@@ -12,8 +12,8 @@ import World
 public final class ViewerRun {
   /// As `--workloads` has it. It runs alone.
   public static let name = "viewers"
-  /// Short, so that an outage outlasts a pass and a buffer.
-  static let passSeconds = 50
+  /// An outage outlasts such a pass and a buffer. Leases then go to their streams' own rows, not to a journal.
+  private static let shortPassSeconds = 50
   private static let viewerCount = 8
   private static let calmSeconds = 25.0
   /// For a dead node's journal to be replayed, and for events to be summed.
@@ -21,6 +21,7 @@ public final class ViewerRun {
 
   let balancer: SimulatedBalancer
   let allowsStarts: Bool
+  let passSeconds: Int
   var history: ViewerHistory
   var events = EventHistory()
   var actions = 0
@@ -44,7 +45,8 @@ public final class ViewerRun {
     cluster.network.acceptsWhilePaused = true
     if let log { cluster.log = Logger(sink: SimulatedLog(simulation: cluster.simulation, print: log), minimum: .debug) }
     var playback = PlaybackSettings()
-    playback.mediaPassSeconds = Self.passSeconds
+    if seed % 7 < 3 { playback.mediaPassSeconds = Self.shortPassSeconds }
+    passSeconds = playback.mediaPassSeconds
     if random.oneIn(4) { playback.outageGraceSeconds = 20 }
     playback.allowsOutageStarts = random.oneIn(4)
     cluster.configure = { [playback] in

@@ -22,8 +22,6 @@ final class StreamViewer {
     let datesReports: Bool
     /// Where its heartbeats go, unless they go round.
     var node: Int
-    /// The node that is taken to batch it.
-    var host: Int?
     var lease: JSON?
     /// Until then, nothing but its own player may end it.
     var sureUntil: Int64
@@ -40,6 +38,10 @@ final class StreamViewer {
     }
 
     var path: String { "/api/v1/streams/\(id)" }
+    /// The ID of the node that batches it, with which its lease ends.
+    var host: UUID? {
+      lease?.string?.split(separator: ".").dropFirst(2).first.flatMap { Hex.decode(String($0)) }.flatMap(UUID.init)
+    }
   }
 
   private static let maxFilmMilliseconds = 150_000
@@ -211,7 +213,6 @@ final class StreamViewer {
     ])
     if let host = stream.host { runner.onHeartbeatSent?(host, now + Self.lateNanoseconds > stream.sureUntil) }
     guard let answer = await ask(.put, "/api/v1/playback/heartbeat", body, node: stream.node) else { return nil }
-    if answer.isSuccess, stream.host == nil || !stream.isRoundRobin { stream.host = stream.node }
     record(answer, of: stream)
     return answer
   }

@@ -111,7 +111,7 @@ final class StreamWorkload: Workload {
   /// Looks for the profile's ID in any column of the tables that heartbeats write to.
   private func checkErasure(_ client: WorkloadClient) async {
     let id = erased.account.profile
-    for table in ["marquee.bookmarks", "marquee.viewing_history"] {
+    for table in ["marquee.bookmarks", "marquee.viewing_history", "marquee_strong.heartbeats"] {
       let values = await rows("SELECT * FROM \(table)", client).joined().compactMap { $0 }
       if values.contains(where: { $0.contains(id.bytes) || $0.contains("\(id)".utf8) }) {
         runner.fail("\(table) still names an erased profile")
