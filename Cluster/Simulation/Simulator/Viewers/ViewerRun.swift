@@ -188,10 +188,12 @@ public final class ViewerRun {
 
   private func checkStored() {
     let deadline = now + Self.catchUpSeconds
-    while !storedProblems.isEmpty {
-      guard now < deadline else { return storedProblems.forEach { history.fail($0, at: now) } }
+    var problems = storedProblems
+    while !problems.isEmpty, now < deadline {
       cluster.run(seconds: 3)
+      problems = storedProblems
     }
+    for problem in problems { history.fail(problem, at: now) }
   }
 
   private var storedProblems: [String] {
