@@ -28,6 +28,6 @@ def measure(viewers: int) -> list[Bar]:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--viewers", type=int, default=100, help="streams for each node")
+    parser.add_argument("--viewers", type=int, default=200, help="streams for each node")
     parsed = parser.parse_args()
     sys.exit(run_benchmark(lambda _: measure(parsed.viewers)))
