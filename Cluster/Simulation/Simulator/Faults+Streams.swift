@@ -9,15 +9,15 @@ extension Faults {
     var end: (() -> Void)?
     var isOver = false
     var hasStruck = false
-    // A heartbeat that comes late and is then held up is stored after its lease has ended.
-    let awaitsLateOne = random.oneIn(2)
-    runner.onHeartbeatSent = { [unowned self] hostID, isLate in
+    // One that is due, and is then held up in its batch, is stored after its slot has gone to another.
+    let awaitsDueOne = !random.oneIn(3)
+    runner.onHeartbeatSent = { [unowned self] hostID, isDue in
       let host = cluster.hosts.first { $0.node?.metadata.snapshot.localHostID == hostID }
-      guard let host, isLate || !awaitsLateOne else { return }
+      guard let host, isDue || !awaitsDueOne else { return }
       runner.onHeartbeatSent = nil
       hasStruck = true
-      // A heartbeat takes some 3 ms to arrive, and as long again for each read or write.
-      let delay = Int64(2_000 + random.below(awaitsLateOne || random.oneIn(2) ? 6_000 : 400_000)) * 1_000
+      // A heartbeat takes some 3 ms to arrive, as long again for each read or write, and may wait for a batch.
+      let delay = Int64(2_000 + random.below(random.oneIn(3) ? 8_000 : 350_000)) * 1_000
       cluster.simulation.schedule(after: delay) {
         if !isOver { end = strike(host) }
       }

@@ -69,8 +69,8 @@ final class Faults {
 
   private func duration(of kind: FaultKind) -> Int64 {
     if FaultKind.ofRepair.contains(kind) { return pause(12_000, 20_000) }
-    // Up to more than a lease.
-    if FaultKind.ofStreams.contains(kind) { return pause(5_000, random.oneIn(2) ? 30_000 : 70_000) }
+    // The long ones outlast a lease.
+    if FaultKind.ofStreams.contains(kind) { return random.oneIn(2) ? pause(5_000, 30_000) : pause(40_000, 62_000) }
     // Long enough for the other nodes to purge something.
     if cluster.swarm.isPurging, random.oneIn(2) { return pause(7_000, 20_000) }
     return pause(300, kind == .clockJump ? 3_000 : 7_000)

@@ -53,8 +53,8 @@ public final class WorkloadRunner {
   public internal(set) var problems: [String] = []
   /// A batch is on its way to this node.
   public var onBatchSent: ((_ node: Int) -> Void)?
-  /// A heartbeat is on its way, for a stream that this node batches. A late one's lease is about to end.
-  public var onHeartbeatSent: ((_ hostID: UUID, _ isLate: Bool) -> Void)?
+  /// A heartbeat is on its way, for a stream that this node batches. It is due if its lease is 20 s old.
+  public var onHeartbeatSent: ((_ hostID: UUID, _ isDue: Bool) -> Void)?
   /// Whether any node knows of ranges that pass to another.
   public var areRangesMoving: () -> Bool = { false }
   private(set) var isStopped = false

@@ -48,7 +48,7 @@ final class StreamViewer {
   private static let maxRestMilliseconds = 6_000
   private static let seekMilliseconds: Int64 = 90_000
   private static let maxUnsentEvents = 5
-  private static let lateNanoseconds: Int64 = 5_000_000_000
+  private static let dueNanoseconds: Int64 = 25_000_000_000
 
   let number: Int
   let household: Household
@@ -211,7 +211,7 @@ final class StreamViewer {
       "reported_at_ms": stream.datesReports ? .integer(runner.world.clock.wallMilliseconds) : nil,
       "device_type": "web", "events": .array(stream.unsentEvents.map(\.json)),
     ])
-    if let host = stream.host { runner.onHeartbeatSent?(host, now + Self.lateNanoseconds > stream.sureUntil) }
+    if let host = stream.host { runner.onHeartbeatSent?(host, now + Self.dueNanoseconds > stream.sureUntil) }
     guard let answer = await ask(.put, "/api/v1/playback/heartbeat", body, node: stream.node) else { return nil }
     record(answer, of: stream)
     return answer
