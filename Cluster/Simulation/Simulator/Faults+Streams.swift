@@ -9,7 +9,7 @@ extension Faults {
     var end: (() -> Void)?
     var isOver = false
     var hasStruck = false
-    // One that is due, and is then held up in its batch, is stored after its slot has gone to another.
+    // Most heartbeats are quick players'. One that is due is more often held up past the end of its lease.
     let awaitsDueOne = !random.oneIn(3)
     runner.onHeartbeatSent = { [unowned self] hostID, isDue in
       let host = cluster.hosts.first { $0.node?.metadata.snapshot.localHostID == hostID }
