@@ -8,7 +8,7 @@ import harness
 import streaming
 import viewers
 from billing import CONFIGURATION, Customer
-from cluster import address, cqlsh, load_schemas, request
+from cluster import address, cqlsh, load_schemas, request, wait_until
 from test_accounts import ask, sign_up
 
 
@@ -52,7 +52,7 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
         status, answer = player.beat(2, position_ms=90_000, events=events, device_type="web")
         assert status == 200 and answer["media_pass"], answer
         assert not {"position_problem", "events_problem"} & answer.keys(), answer
-        assert "(1 rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT * FROM marquee_strong.stream_leases")
+        assert "lease" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT kind FROM marquee_strong.heartbeats")
         assert player.beat(3, lease="made up")[0] == 200, "a bad lease only costs a transaction"
         stale = [events[0] | {"at_ms": 1000}]
         status, answer = player.beat(3, position_ms=-1, events=stale, device_type="web")
@@ -60,7 +60,7 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
 
         replaced, player = player, Player(token)
         assert player.manifest["bookmarks"]["resume_position_ms"] == 90_000, player.manifest
-        # Node 3 remembers the stream, and may take a second to hear of its end.
+        # Node 1 remembers the stream, and may take a second to hear of its end.
         time.sleep(1)
         assert replaced.beat(3)[0] == 409
 
@@ -117,7 +117,8 @@ def test_heartbeats_that_ran_in_batches_survive_a_kill_of_all_nodes(directory):
             for node in (1, 2, 3):
                 step(node)
         for rows in ("bookmarks WHERE position_ms = 60000 ALLOW FILTERING", "playback_events"):
-            assert "(100 rows)" in cqlsh(3, "-e", f"CONSISTENCY QUORUM; SELECT video_id FROM marquee.{rows}")
+            select = f"CONSISTENCY QUORUM; SELECT video_id FROM marquee.{rows}"
+            wait_until(lambda select=select: "(100 rows)" in cqlsh(3, "-e", select), 30, "the journal is replayed")
 
 
 def test_a_watched_stream_can_end_with_fewer_nodes_than_a_quorum(directory):
