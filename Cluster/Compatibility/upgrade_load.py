@@ -69,8 +69,12 @@ class ServiceLoad:
         manifest = self.ask(writer, "POST", "/playback/manifest", playback_request(self.profile) | names)
         expect(manifest["drm"]["scheme"] == "cbcs", f"the manifest is {manifest}")
         stream = manifest["playback_session_id"]
-        self.ask(reader, "PUT", "/playback/heartbeat", names | {"playback_session_id": stream})
-        self.ask(writer, "DELETE", f"/streams/{stream}")
+        beat = names | {"playback_session_id": stream}
+        for position, node in enumerate([reader, writer, reader, writer], 1):
+            beat["lease"] = self.ask(node, "PUT", "/playback/heartbeat", beat | {"position_ms": position})["lease"]
+        manifest = self.ask(reader, "POST", "/playback/manifest", playback_request(self.profile) | names)
+        expect(manifest["bookmarks"]["resume_position_ms"] == position, f"node {reader} resumes by {manifest}")
+        self.ask(writer, "DELETE", f"/streams/{manifest['playback_session_id']}")
 
     def edit(self, node: int) -> None:
         # As the changelog says, a node of the last release needs that release's command.

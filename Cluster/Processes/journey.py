@@ -93,7 +93,10 @@ class Journey:
         beat = viewers.events("flashes") | names | {"position_ms": 1000}
         renewal = ok(ask(1, "PUT", "/playback/heartbeat", beat, self.token))
         assert not {"position_problem", "events_problem"} & set(renewal), renewal
-        ok(ask(1, "PUT", "/playback/heartbeat", beat | {"lease": renewal["lease"]}, self.token))
+        # Only the node's journal has this position.
+        ok(ask(1, "PUT", "/playback/heartbeat", beat | {"lease": renewal["lease"], "position_ms": 1001}, self.token))
+        manifest = ok(self.manifest())
+        assert manifest["bookmarks"]["resume_position_ms"] == 1001, manifest
         position = names | {"video_id": "flashes", "position_ms": STOPPED_AT_MS}
         ok(ask(1, "PUT", "/playback/position", position, self.token))
         self.end_stream(manifest)

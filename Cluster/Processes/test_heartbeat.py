@@ -1,15 +1,19 @@
 """A heartbeat renews a stream and saves its position and events, and what ends a stream still reaches it."""
 
 import json
+import os
+import signal
 import time
 import uuid
 
+import backups
 import harness
+import pytest
 import streaming
 import viewers
 from billing import CONFIGURATION, Customer
 from cluster import address, cqlsh, load_schemas, request, wait_until
-from test_accounts import ask, sign_up
+from test_accounts import PASSWORD, ask, sign_up
 
 
 class Player:
@@ -119,6 +123,76 @@ def test_heartbeats_that_ran_in_batches_survive_a_kill_of_all_nodes(directory):
         for rows in ("bookmarks WHERE position_ms = 60000 ALLOW FILTERING", "playback_events"):
             select = f"CONSISTENCY QUORUM; SELECT video_id FROM marquee.{rows}"
             wait_until(lambda select=select: "(100 rows)" in cqlsh(3, "-e", select), 30, "the journal is replayed")
+
+
+def journals():
+    """How many have entries."""
+    rows = cqlsh(3, "-e", "CONSISTENCY QUORUM; SELECT DISTINCT journal, period FROM marquee_strong.heartbeats")
+    return len({line.split("|")[0] for line in rows.splitlines() if line.count("-") == 4})
+
+
+def resume_position(player, node):
+    body = {name: player.names[name] for name in ("video_id", "profile_id")} | {"device": {"type": "web"}}
+    status, manifest = ask(node, "POST", "/playback/manifest", body, player.token)
+    assert status == 200, manifest
+    return manifest["bookmarks"]["resume_position_ms"]
+
+
+def test_other_nodes_forward_heartbeats_until_the_streams_node_hangs_or_dies(directory):
+    def play(nodes):
+        for node in nodes:
+            positions.append(positions[-1] + 1000)
+            status, answer = player.beat(node, position_ms=positions[-1])
+            assert status == 200 and "position_problem" not in answer, answer
+
+    def heartbeats_counted(node):
+        page = request("GET", f"http://{address(node)}:10000/metrics")[2].decode()
+        name = 'marquee_http_requests_total{operation="playbackHeartbeat"'
+        return sum(int(line.split()[-1]) for line in page.splitlines() if line.startswith(name))
+
+    with harness.running_cluster(directory, 3) as cluster:
+        load_schemas()
+        add_film()
+        player = Player(sign_up(1, "ada@example.org")[1]["access_token"])
+        positions = [0]
+        play([2, 3, 1] * 2)
+        assert journals() == 1 and [heartbeats_counted(node) for node in (1, 2, 3)] == [3, 2, 2]
+        assert " 1000\n" in cqlsh(1, "-e", "SELECT position_ms FROM marquee.bookmarks")
+
+        os.kill(cluster.pid(1), signal.SIGSTOP)
+        try:
+            play([2, 3, 2])
+        finally:
+            os.kill(cluster.pid(1), signal.SIGCONT)
+        cluster.wait_for_views([1, 2, 3], [1, 2, 3])
+        play([1, 3])
+        assert journals() == 2
+        cluster.kill(2)
+        assert resume_position(player, 3) == positions[-1]
+
+
+@pytest.mark.slow
+def test_a_restore_brings_back_journaled_positions_but_no_erased_ones(directory):
+    target = directory / "target"
+    with harness.running_cluster(directory / "old", 1) as cluster:
+        load_schemas()
+        add_film()
+        ada, bob = (Player(sign_up(1, f"{name}@example.org")[1]["access_token"]) for name in ("ada", "bob"))
+        for position in (1000, 2000, 3000):
+            assert ada.beat(1, position_ms=position)[0] == bob.beat(1, position_ms=position)[0] == 200
+        backups.run(cluster, "create", "--to", target)
+        assert ask(1, "POST", "/account/erasure", {"password": PASSWORD}, bob.token)[0] == 204
+        profiles = "CONSISTENCY ALL; SELECT profile_id FROM marquee_strong.heartbeats"
+        assert bob.names["profile_id"] not in cqlsh(1, "-e", profiles)
+        wait_until(lambda: len(list(target.glob("erasures/*/*"))) == 2, 60, "the target has both erasures")
+
+    with harness.running_cluster(directory / "new", 1) as cluster:
+        backups.run(cluster, "restore", "--from", target)
+        journaled = cqlsh(1, "-e", profiles)
+        assert ada.names["profile_id"] in journaled and bob.names["profile_id"] not in journaled
+        bookmarks = "SELECT profile_id, position_ms FROM marquee.bookmarks"
+        wait_until(lambda: " 3000\n" in cqlsh(1, "-e", bookmarks), 30, "the journal is replayed")
+        assert "(1 rows)" in cqlsh(1, "-e", bookmarks)
 
 
 def test_a_watched_stream_can_end_with_fewer_nodes_than_a_quorum(directory):
