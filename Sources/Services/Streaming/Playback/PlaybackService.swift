@@ -74,12 +74,12 @@ public final class PlaybackService: Service {
   public var jobs: [BackgroundJob] {
     [
       BackgroundJob("close_sittings", every: .seconds(1), acceptsOneReplica: true) { _ in
-        try await self.positions.endSilentSittings()
+        try await self.positions.writer.endSilentSittings()
       }
     ]
   }
 
-  public func flush() async { try? await positions.endBeatingSittings() }
+  public func flush() async { try? await positions.writer.endBeatingSittings() }
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     try await history.data(about: person, before: milliseconds)

@@ -139,12 +139,12 @@ struct ViewingHistory {
     if let row {
       try await positions.bookmarks.deleteFromJournals(row, of: videoID, profileID: profile.id, timestamp: timestamp)
     }
-    positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
+    positions.writer.sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
     var episodeIDs: Set<String> = []
     if let series = shelf[videoID]?.card?.title, !series.episodes.isEmpty {
       episodeIDs = series.episodeIDs
       for id in try await positions.episodes.forgetMovedEpisodes(of: series, profile.id, timestamp: timestamp) {
-        positions.sittings.remove(Sitting.Key(profileID: profile.id, videoID: id))
+        positions.writer.sittings.remove(Sitting.Key(profileID: profile.id, videoID: id))
       }
     }
     var viewings: [ViewingRow] = []
