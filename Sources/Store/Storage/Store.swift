@@ -485,6 +485,7 @@ public final class Store {
   }
 
   func requestSync() {
+    if let timer = syncTimer.take() { timers.cancel(timer) }
     syncTarget = database.written
     database.requestSync()
     guard let disk = database.disk else { return }

@@ -63,6 +63,7 @@ public final class RollbackDetector {
   private static let peerPrefix = prefix + Array("peer/".utf8)
   /// In one tick. A node that takes few writes has few to lose, and tells fewer peers.
   private static let toldAtOnce = 2...8
+  private static let writesPerNotice = 8
   /// A notice may be lost, so all are repeated now and then.
   private static let repeatInterval = Duration.seconds(10)
 
@@ -80,6 +81,8 @@ public final class RollbackDetector {
   private var turn = 0
   private var nextRepeat: Instant
   private var remembered: [UUID: Int64] = [:]
+  /// The peers whose stamps the next tick stores, with one sync for all.
+  private var unstored: Set<UUID> = []
   /// A peer's stamp that showed a rollback, until the quarantine is on disk.
   private var evidence: Int64?
   private var timer: RepeatingTimer?
@@ -116,6 +119,7 @@ public final class RollbackDetector {
   public func stop() {
     guard let timer else { return }
     timer.stop()
+    storeRemembered()
     history.advance(microseconds: context.world.clock.wallMicroseconds)
     guard evidence == nil, (try? store.persistLocal(Self.ownKey, history.encoded)) != nil else {
       return
@@ -163,6 +167,7 @@ public final class RollbackDetector {
   // MARK: Stamping
 
   private func tick() {
+    storeRemembered()
     if evidence != nil { return quarantine() }
     if let (stamp, write) = unsynced, let write, store.lastSyncedWrite >= write {
       syncedStamp = stamp
@@ -176,7 +181,7 @@ public final class RollbackDetector {
       nextRepeat = context.world.clock.now + Self.repeatInterval
       told = told.mapValues { _ in 0 }
     }
-    tell(atMost: min(max(newWrites, Self.toldAtOnce.lowerBound), Self.toldAtOnce.upperBound))
+    tell(atMost: min(max(newWrites / Self.writesPerNotice, Self.toldAtOnce.lowerBound), Self.toldAtOnce.upperBound))
   }
 
   private func stampIfWritten() {
@@ -215,8 +220,16 @@ public final class RollbackDetector {
   private func remember(_ stamp: Int64, of host: UUID) {
     guard stamp > remembered[host] ?? 0, context.metadata.snapshot.member(host) != nil else { return }
     remembered[host] = stamp
+    unstored.insert(host)
+  }
+
+  private func storeRemembered() {
     // Gathered records do not count as writes, or two nodes would keep each other stamping.
-    if (try? store.gather()) != nil { store.putGathered(Self.peerPrefix + host.bytes, UInt64(stamp).encoded) }
+    guard !unstored.isEmpty, (try? store.gather()) != nil else { return }
+    for host in unstored.sorted() {
+      if let stamp = remembered[host] { store.putGathered(Self.peerPrefix + host.bytes, UInt64(stamp).encoded) }
+    }
+    unstored = []
   }
 
   private func forget(_ host: UUID) {
