@@ -53,7 +53,7 @@ public struct ClockReadings: Sendable {
   ///   - bound: microseconds by which two clocks may differ and agree.
   public func isWrong(_ own: Int64, by bound: Int64, now: Instant) -> Bool {
     let near = readings.values.count { now - $0.taken <= Self.keptFor && $0.distance(to: own) <= bound }
-    return fresh(now).count { $0.distance(to: own) > bound } > near
+    return readings.values.count { now - $0.taken <= Self.freshFor && $0.distance(to: own) > bound } > near
   }
 
   /// Microseconds by which a clock is ahead of the median; nil where it was not read lately.
