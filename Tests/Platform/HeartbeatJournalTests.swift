@@ -85,7 +85,8 @@ import World
   private func cql(_ text: String) { #expect(bed.error(text) == "") }
 
   private func pass(_ seconds: Int) {
-    for _ in 0..<seconds { loop.pass(.seconds(1)) }
+    // A group of heartbeats starts in the first step, and its batch is written in the second.
+    for _ in 0..<(2 * seconds) { loop.pass(.milliseconds(500)) }
   }
 
   private func send(_ line: String, _ members: String, by player: Player, to host: TestHost) throws {
@@ -171,7 +172,8 @@ import World
     bed.replica.reads = []
     for player in players[1...20] { try sendHeartbeat(of: player, hasEvent: true) }
     #expect(players[1...20].allSatisfy { $0.answer == nil })
-    loop.pass(.milliseconds(300))
+    loop.pass(.milliseconds(340))
+    loop.pass(.milliseconds(20))
     #expect(players[1...20].allSatisfy { $0.answer?.status == 200 })
     #expect(writtenTables().filter { !$0.hasPrefix("playback") } == ["heartbeats"])
     // These nodes do not follow the catalogue, so they read the title.
@@ -179,11 +181,34 @@ import World
     #expect(Set(read).isSubset(of: ["licences", "videos", "encodes", "publications"]))
   }
 
-  @Test func aFullBatchDoesNotWait() throws {
-    let players = try play(40)
+  @Test func onlyABusyNodeHoldsHeartbeatsAndNotAFullGroup() throws {
+    let players = try play(70)
     pass(20)
     for player in players { try sendHeartbeat(of: player) }
-    #expect(players.count { $0.answer != nil } == 33)
+    #expect(players.count { $0.answer != nil } == 65)
+    pass(1)
+    // The second waits alone, so the others do not.
+    let areAnswered = try players[..<4].map { player in
+      try sendHeartbeat(of: player)
+      defer { if player.answer == nil { loop.pass(.milliseconds(340)) } }
+      return player.answer != nil
+    }
+    #expect(areAnswered == [true, false, true, true])
+  }
+
+  @Test(arguments: [-5_000, 21_000], [true, false])
+  func aHeldHeartbeatDoesNotReplaceALaterPosition(step: Int, isSameNode: Bool) throws {
+    let players = try play(2)
+    let paused = players[1].position + step
+    pass(20)
+    for player in players { try sendHeartbeat(of: player) }
+    loop.pass(.milliseconds(100))
+    let members = #""playback_session_id":"\#(players[1].stream)","position_ms":\#(paused)"#
+    try send("PUT /api/v1/playback/position", members, by: players[1], to: isSameNode ? first : second)
+    pass(1)
+    #expect(try resumePosition(of: players[1]) == Int64(paused))
+    pass(30)
+    #expect(bookmarks.contains(paused))
   }
 
   @Test func theBookmarkFollowsEveryFiveMinutesAndAtAPauseASeekAndSilence() throws {

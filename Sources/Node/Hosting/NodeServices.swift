@@ -69,7 +69,7 @@ public final class NodeServices {
     let proxy = configuration.proxy
     let readiness = Readiness(node: node, services: services, gate: gate)
     self.readiness = readiness
-    let forwarder = RequestForwarder(peers: node.peers, metadata: node.metadata)
+    let forwarder = RequestForwarder(peers: node.peers, metadata: node.metadata, clock: node.world.clock)
     self.forwarder = forwarder
     func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
       var options = Self.options(for: kind, of: node, gate: gate, readiness: readiness)

@@ -7,6 +7,7 @@ import Base
 import HTTP
 import Metadata
 import Peers
+import Sessions
 import Web
 import World
 
@@ -19,8 +20,10 @@ final class RequestForwarder {
     /// The client's IP address.
     let client: String
     let body: [UInt8]
+    let ageMicroseconds: Int
 
-    init(_ request: WebRequest) {
+    init(_ request: WebRequest, age: Duration) {
+      ageMicroseconds = Int(age / .microseconds(1))
       method = request.head.method.rawValue
       target = request.head.target.text
       authorization = request.head.value(of: "authorization") ?? ""
@@ -34,11 +37,13 @@ final class RequestForwarder {
       authorization = try reader.lengthPrefixedString()
       client = try reader.lengthPrefixedString()
       body = try reader.lengthPrefixed()
+      ageMicroseconds = try reader.number()
     }
 
     func encode(to writer: inout ByteWriter) {
       for text in [method, target, authorization, client] { writer.lengthPrefixed(text) }
       writer.lengthPrefixed(body)
+      writer.count(ageMicroseconds)
     }
 
     var head: RequestHead? {
@@ -82,8 +87,10 @@ final class RequestForwarder {
   var dispatcher: Dispatcher?
   private let call: Call<Request, Answer>
   private let metadata: Metadata
+  private let clock: any Clock
 
-  init(peers: Peers, metadata: Metadata) {
+  init(peers: Peers, metadata: Metadata, clock: any Clock) {
+    self.clock = clock
     self.metadata = metadata
     call = Call(.forwardRequest, peers)
     call.serve { [weak self] request, _, answer in
@@ -93,7 +100,8 @@ final class RequestForwarder {
       let client = Endpoint(request.client, 0)
       switch dispatcher.decide(head) {
       case .answer(let response): answer(.success(Answer(response)))
-      case .serve(let admitted):
+      case .serve(var admitted):
+        admitted.age = .microseconds(request.ageMicroseconds)
         dispatcher.serve(admitted, head, body: RequestBody(request.body), local: client, peer: client) {
           answer(.success(Answer($0)))
         }
@@ -107,7 +115,9 @@ final class RequestForwarder {
     guard hostID != cluster.localHostID, cluster.level.allows(.heartbeatJournals), metadata.isAlive(hostID),
       cluster.member(hostID)?.datacenter == cluster.member(cluster.localHostID)?.datacenter
     else { return nil }
-    let answer = await suspend { call.ask(Request(request), of: hostID, within: Self.patience, completion: $0) }
+    let now = clock.exactNow
+    let forwarded = Request(request, age: now - (RequestContext.current?.began ?? now))
+    let answer = await suspend { call.ask(forwarded, of: hostID, within: Self.patience, completion: $0) }
     guard let response = try? answer.get().response, response.head.status < 500, response.head.status != 421 else {
       return nil
     }

@@ -53,13 +53,11 @@ public final class HeartbeatJournal {
     init(_ period: Period) { self.period = period }
   }
 
-  /// A batch is written this long after the one before, or at once if it is full.
-  public static let maxWait = Duration.milliseconds(300)
-  static let maxEntries = 64
-  private static let maxBytes = 64 << 10
-  /// A heartbeat that has waited alone shows that waiting does not pay, so none waits for this long.
-  private static let quietTime = Duration.seconds(2)
+  /// A batch of several heartbeats waits this long for those of their group that had to read first.
+  private static let linger = Duration.milliseconds(20)
   private static let maxEntriesPerHeartbeat = 3
+  private static let maxEntries = 128
+  private static let maxBytes = 64 << 10
 
   /// New for each run of the node.
   public let id: UUID
@@ -74,8 +72,6 @@ public final class HeartbeatJournal {
   private var gathering: Batch?
   /// A period before this one may have been deleted, whatever the clock says.
   private var firstUsablePeriod = Int64.min
-  private var nextWriteAt: Instant
-  private var quietUntil: Instant
 
   /// - Parameter isAllowed: whether all nodes read journals, and this node's clock agrees with theirs.
   public init(session: AvailableSession, hostID: UUID, world: World, isAllowed: @escaping () -> Bool) {
@@ -84,8 +80,6 @@ public final class HeartbeatJournal {
     self.isAllowed = isAllowed
     id = world.entropy.uuid()
     table = JournalTable(session: session, world: world)
-    nextWriteAt = world.clock.now
-    quietUntil = world.clock.now
   }
 
   /// The period that an entry would go into now; nil if the journal takes none.
@@ -106,6 +100,8 @@ public final class HeartbeatJournal {
     if batch.entries.count >= Self.maxEntries || batch.bytes >= Self.maxBytes {
       gathering = nil
       write(batch, after: .zero)
+    } else if batch.entries.count == Self.maxEntriesPerHeartbeat + 1 {
+      write(batch, after: Self.linger)
     }
     return Receipt(batch)
   }
@@ -121,21 +117,15 @@ public final class HeartbeatJournal {
       firstUsablePeriod = number
     }
     let batch = Batch(periods[periods.count - 1])
-    let now = world.clock.now
     gathering = batch
-    write(batch, after: now < quietUntil ? .zero : max(.zero, nextWriteAt - now))
+    write(batch, after: .zero)
     return batch
   }
 
   private func write(_ batch: Batch, after delay: Duration) {
     if let timer = batch.timer { world.timers.cancel(timer) }
     batch.timer = world.timers.schedule(after: delay) { [self] in
-      let now = world.clock.now
       if gathering === batch { gathering = nil }
-      if delay > Self.maxWait / 2, batch.entries.count <= Self.maxEntriesPerHeartbeat {
-        quietUntil = now + Self.quietTime
-      }
-      nextWriteAt = now + Self.maxWait
       RequestContext(id: "heartbeats", priority: .streaming).starting {
         _ = world.spawner.spawn { await self.finish(batch, isStored: (try? self.store(batch)) == true) }
       }

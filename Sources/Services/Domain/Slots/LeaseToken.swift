@@ -19,18 +19,18 @@ public struct LeaseToken {
   }
 
   public init?(_ text: String) {
-    let parts = text.utf8.split(separator: UInt8(ascii: "."))
-    guard (2...3).contains(parts.count), let end = Int64(Substring(parts[0])),
-      let signature = Hex.decode(String(Substring(parts[1])))
+    let parts = Array(text.utf8).split(separator: UInt8(ascii: "."))
+    guard (2...3).contains(parts.count), let end = Int64(String(decoding: parts[0], as: UTF8.self)),
+      let signature = Hex.decode(String(decoding: parts[1], as: UTF8.self))
     else { return nil }
     endMilliseconds = end
-    hostID = parts.count == 3 ? Hex.decode(String(Substring(parts[2]))).flatMap(UUID.init(bytes:)) : nil
+    hostID = parts.count == 3 ? UUID(String(decoding: parts[2], as: UTF8.self)) : nil
     self.signature = signature
     if parts.count == 3, hostID == nil { return nil }
   }
 
   var text: String {
-    "\(endMilliseconds).\(Hex.encode(signature))" + (hostID.map { "." + Hex.encode(high: $0.high, low: $0.low) } ?? "")
+    "\(endMilliseconds).\(Hex.encode(signature))" + (hostID.map { "." + $0.description } ?? "")
   }
 
   func isSigned(for id: UUID, secrets: SecretRing) -> Bool {

@@ -62,7 +62,7 @@ public final class Authorization {
   public typealias IsCurrentStaff = (_ name: String, _ version: UUID, _ isChange: Bool) async throws -> Bool
 
   /// A client shows one token for minutes: so many are kept, each of at most so many bytes.
-  private static let maxKnownTokens = 32_768
+  private static let maxKnownTokens = 65_536
   private static let maxKnownTokenBytes = 512
 
   let profiles: (any ProfileAuthorizer)?

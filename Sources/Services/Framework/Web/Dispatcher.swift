@@ -15,6 +15,8 @@ public struct AdmittedRequest {
   var context: RequestContext
   /// In place of a new `RequestIDs.time`, for a request that the node itself makes again and again.
   public var time: UUID?
+  /// How long it has been at the node that forwarded it.
+  public var age = Duration.zero
 
   public func noteClientLeft() { context.hasClientLeft = true }
 }
@@ -78,6 +80,8 @@ public struct DispatcherOptions {
   public var hold: ((Route) async throws -> Void)?
   /// Has a route's preferred node answer. It returns nil if this node is to.
   public var forward: ((WebRequest, _ hostID: UUID) async -> WebResponse?)?
+  /// The longest that a request of a `gathering` route waits for others.
+  public var gatherInterval = Duration.milliseconds(340)
   /// The status with which requests are shed.
   public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.
@@ -89,11 +93,12 @@ public struct DispatcherOptions {
     self.proxies = proxies.compactMap(IPPrefix.init)
   }
 
-  /// The node that forwards a request has limited its rate, and records it.
+  /// The node that forwards a request has limited its rate and held it, and records it.
   public var forForwardedRequests: DispatcherOptions {
     var options = self
     options.maxRequestsPerSecond = nil
     options.recording = RecordingOptions()
+    options.gatherInterval = .milliseconds(70)
     return options
   }
 
@@ -114,6 +119,7 @@ public final class Dispatcher {
   private let options: DispatcherOptions
   private let recorder: RequestRecorder
   private let admission: Admission
+  private let gatherer: RequestGatherer
   private let compressor: ResponseCompressor
   /// Made once, because an overloaded node sends it thousands of times a second.
   private lazy var shedResponse = completed(shed(Admission.refusal))
@@ -135,6 +141,7 @@ public final class Dispatcher {
     spawner = world.spawner
     timeUUIDs = world.timeUUIDs
     admission = Admission(world: world)
+    gatherer = RequestGatherer(interval: options.gatherInterval, world: world)
     compressor = ResponseCompressor(operations: options.compressedOperations, workers: world.workers)
     recorder = RequestRecorder(options.recording, authorization: authorization, world: world, logger: logger)
   }
@@ -204,19 +211,22 @@ public final class Dispatcher {
       }
       started(task)
     }
-    admitted.context.began = clock.exactNow
-    admitted.context.userID = admitted.bearer?.account?.userID
-    admission.began(admitted)
-    if admission.mayStart(admitted.route) { return start() }
-    admission.enqueue(admitted, head) { [self] refusal in
-      if let refusal {
-        finish(counted(admitted.route, completed(shed(refusal)), head, context: admitted.context))
-      } else if let response = takeShortcut(admitted.route, head, admitted.parameters) {
-        finish(response)
-      } else {
-        start()
+    func startOrEnqueue() {
+      if admission.mayStart(admitted.route) { return start() }
+      admission.enqueue(admitted, head) { [self] refusal in
+        if let refusal {
+          finish(counted(admitted.route, completed(shed(refusal)), head, context: admitted.context))
+        } else if let response = takeShortcut(admitted.route, head, admitted.parameters) {
+          finish(response)
+        } else {
+          start()
+        }
       }
     }
+    admitted.context.began = clock.exactNow - admitted.age
+    admitted.context.userID = admitted.bearer?.account?.userID
+    admission.began(admitted)
+    if admitted.route.isGathered { gatherer.add(startOrEnqueue) } else { startOrEnqueue() }
   }
 
   private func serve(

@@ -248,6 +248,14 @@ public final class Route {
 
   public private(set) var preferredNode: ((WebRequest) -> UUID?)?
 
+  /// Marks a route that no viewer waits for, so that a busy node starts its requests together.
+  public func gathering() -> Route {
+    isGathered = true
+    return self
+  }
+
+  private(set) var isGathered = false
+
   /// Marks an open route that viewers' apps call. Those that take a viewer's token need no mark.
   public func forViewers() -> Route {
     isMarkedForViewers = true

@@ -124,6 +124,7 @@ final class Heartbeats {
       }
       return streams.isCurrent(lease: lease, of: id)
     }
+    .gathering()
     .preferringNode { Self.lease(of: $0).flatMap(LeaseToken.init)?.hostID }
   }
 

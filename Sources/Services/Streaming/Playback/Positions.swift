@@ -1,9 +1,7 @@
 // Where a profile is in a title. Each report is stored before it is answered (`SittingWriter`). A position in a title
 // that the profile could not play (`ViewingRule`) is kept for resuming, and nothing else.
 //
-// The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
-// that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
-// bookmark that stands, since another node's clock may be ahead.
+// The newest report wins, whenever it comes and whatever node it comes to (`ReportTime`).
 //
 // Two devices of a profile that play two episodes of a series share its bookmark. The later one finds the other's
 // recent position there. For as long as it keeps finding one, it copies both to their episodes before it writes.
@@ -56,15 +54,19 @@ final class Positions {
     writer = SittingWriter(session: session, journal: journal, episodes: episodes, epochs: epochs, world: world)
   }
 
+  /// How long ago the request arrived.
+  private var waited: Duration { RequestContext.current?.began.map { world.clock.exactNow - $0 } ?? .zero }
+
   /// Keeps where a profile is in a title.
   /// - Returns: where it will be resumed: at this position, or at that of a newer report.
   func store(_ report: PositionReport, for profile: Profile, from address: String) async throws -> Int64 {
     let nowMilliseconds = world.clock.wallMilliseconds
     let reportedAt = min(report.reportedAtMilliseconds ?? nowMilliseconds, nowMilliseconds)
     guard reportedAt >= nowMilliseconds - Self.maxReportAgeMilliseconds else { throw PlaybackFailure.oldReport }
-    let isLate = reportedAt < nowMilliseconds
+    let time = ReportTime(
+      ownMilliseconds: reportedAt < nowMilliseconds ? reportedAt : nil, now: session.nextTimestamp(), waited: waited)
     var sitting = Sitting(
-      profileID: profile.id, report: report, timestamp: isLate ? reportedAt * 1000 : session.nextTimestamp(),
+      profileID: profile.id, report: report, timestamp: time.timestamp,
       heardAt: world.clock.now, watchedAt: try Self.watchedAt(report, reportedAt: reportedAt),
       settledPosition: report.positionMilliseconds)
     let length = try await lengths.check(report)
@@ -86,7 +88,7 @@ final class Positions {
           atMilliseconds: reportedAt))
     }
     if let last = writer.sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
-      if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
+      sitting.timestamp = time.timestamp(after: last.timestamp)
       sitting.watchedAt = last.watchedAt
       sitting.isCounted = last.isCounted
       sitting.namedPeriod = last.namedPeriod
@@ -99,22 +101,22 @@ final class Positions {
         try await writer.goOn(sitting, after: last)
         return report.resumeMilliseconds
       }
-      if !isLate, last.isPlayedOn(to: report) {
+      if !time.isOwn, sitting.timestamp > last.timestamp, last.isPlayedOn(to: report) {
         try await writer.catchUp(sitting, after: last)
         return report.resumeMilliseconds
       }
     }
-    return try await settle(sitting, of: length, isLate: isLate, for: profile, from: address)
+    return try await settle(sitting, of: length, time: time, for: profile, from: address)
   }
 
   /// Holds a report against the bookmark that stands, and writes all that follows from it.
   private func settle(
-    _ sitting: Sitting, of length: TitleLength, isLate: Bool, for profile: Profile, from address: String
+    _ sitting: Sitting, of length: TitleLength, time: ReportTime, for profile: Profile, from address: String
   ) async throws -> Int64 {
     var sitting = sitting
     let row = try await bookmarks.newest(of: sitting.report.videoID, profile)
     let writtenAt = try row?.writtenAtMicroseconds ?? 0
-    if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
+    sitting.timestamp = max(sitting.timestamp, time.timestamp(after: writtenAt))
     let isNewest = sitting.timestamp > writtenAt
     let last = try row?.bookmark
     // The node that wrote an earlier position of this viewing has counted it.
