@@ -39,9 +39,7 @@ final class StreamViewer {
 
     var path: String { "/api/v1/streams/\(id)" }
     /// The ID of the node that batches it, with which its lease ends.
-    var host: UUID? {
-      lease?.string?.split(separator: ".").dropFirst(2).first.flatMap { Hex.decode(String($0)) }.flatMap(UUID.init)
-    }
+    var host: UUID? { lease?.string?.split(separator: ".").dropFirst(2).first.flatMap { UUID(String($0)) } }
   }
 
   private static let maxFilmMilliseconds = 150_000
