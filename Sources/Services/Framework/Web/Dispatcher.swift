@@ -81,7 +81,7 @@ public struct DispatcherOptions {
   /// Has a route's preferred node answer. It returns nil if this node is to.
   public var forward: ((WebRequest, _ hostID: UUID) async -> WebResponse?)?
   /// The longest that a request of a `gathering` route waits for others.
-  public var gatherInterval = Duration.milliseconds(340)
+  var gatherInterval = Duration.milliseconds(340)
   /// The status with which requests are shed.
   public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.

@@ -1,8 +1,8 @@
 // Writes positions, and remembers which of them each player's rows still lack.
 //
-// A heartbeat that says only that the title goes on is stored in this node's journal. The bookmark (one row a title), the
-// viewing history (one row a sitting) and the home page follow at the first report, a seek, the end, each five minutes,
-// and when the player falls silent. The bookmark also follows at a pause, and at any report that is no heartbeat.
+// A heartbeat that says only that the title goes on is stored in this node's journal. The bookmark (one row a title),
+// the viewing history (one row a sitting) and the home page follow at the first report, a seek, the end, each five
+// minutes, and at silence. The bookmark also follows at a pause, and at any report that is no heartbeat.
 
 import Base
 import Journal
