@@ -17,10 +17,11 @@ import World
 @testable import Platform
 
 @Suite final class HeartbeatJournalTests {
-  /// Can hold back or refuse what concerns the journals.
+  /// Can hold statements back, or refuse them.
   private final class Store: StatementRunner {
     let engine: any StatementRunner
     var held: [() -> Void]?
+    var heldText = "INSERT INTO marquee_strong.heartbeats "
     var refused: [String] = []
 
     init(_ engine: any StatementRunner) { self.engine = engine }
@@ -32,7 +33,7 @@ import World
       let run = { [engine] in engine.run(cql, values, options, for: principal, completion: completion) }
       if refused.contains(where: cql.contains) {
         completion(.failure(.request(.unavailable(.quorum, required: 2, alive: 1))))
-      } else if held != nil, cql.contains("INSERT INTO marquee_strong.heartbeats ") {
+      } else if held != nil, cql.contains(heldText) {
         held?.append(run)
       } else {
         run()
@@ -179,6 +180,21 @@ import World
     // These nodes do not follow the catalogue, so they read the title.
     let read = bed.replica.reads.compactMap { bed.replica.table($0.command.table)?.name }
     #expect(Set(read).isSubset(of: ["licences", "videos", "encodes", "publications"]))
+  }
+
+  @Test func aGroupSharesOneReadOfTheNotices() throws {
+    let players = try play(20)
+    pass(20)
+    store.heldText = "FROM marquee_strong.account_notices"
+    store.held = []
+    bed.replica.reads = []
+    for player in players { try sendHeartbeat(of: player) }
+    loop.pass(.milliseconds(340))
+    #expect(store.held?.count == 1)
+    for read in store.held.take() ?? [] { read() }
+    pass(1)
+    #expect(players.allSatisfy { $0.answer?.status == 200 })
+    #expect(!bed.replica.reads.contains { bed.replica.table($0.command.table)?.name == "accounts" })
   }
 
   @Test func onlyABusyNodeHoldsHeartbeatsAndNotAFullGroup() throws {

@@ -37,6 +37,8 @@ public final class StreamRenewals {
   private var core: RenewalCore
   /// Up to when it has been read, in seconds since 1970.
   private let inbox: TableFollower<Int64>
+  private let inboxReads: SharedWork<Bool, Void>
+  private var isReadingInbox = false
   private var transactions = 0
 
   var clock: any Clock { world.clock }
@@ -56,6 +58,7 @@ public final class StreamRenewals {
     self.isClockRight = isClockRight
     core = RenewalCore(journalID: leases.journal.id, passSeconds: leases.addresses.lifetimeSeconds)
     inbox = TableFollower(maxAge: Self.maxInboxAge, clock: world.clock)
+    inboxReads = SharedWork(spawner: world.spawner)
   }
 
   /// - Parameter whenKnown: is called if the stream is found before a transaction is needed.
@@ -134,7 +137,14 @@ public final class StreamRenewals {
   }
 
   private func hasCurrentInbox() async throws -> Bool {
-    if inbox.isDue { try await inbox.refresh { _ in try await readInbox() } }
+    // The rest of a group of heartbeats waits for the first one's read, rather than read their accounts.
+    if inbox.isDue || (isReadingInbox && inbox.current == nil) {
+      try await inboxReads.read(for: true) { [self] in
+        isReadingInbox = true
+        defer { isReadingInbox = false }
+        try await inbox.refresh { _ in try await readInbox() }
+      }
+    }
     return inbox.current != nil
   }
 
