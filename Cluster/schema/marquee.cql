@@ -50,7 +50,8 @@ CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAM
   progress_ms BIGINT, completed BOOLEAN, PRIMARY KEY ((profile_id), watched_at, video_id)) WITH CLUSTERING ORDER BY
   (watched_at DESC);
 
--- Where a profile left each title. Resuming reads one row, and Continue Watching one partition.
+-- Where a profile left each title. While it plays, the row may be five minutes of the title behind. journals then names
+-- the partitions of marquee_strong.heartbeats that have the rest; a negative period has nothing newer.
 CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed
   BOOLEAN, updated_at TIMESTAMP, journals MAP<UUID, BIGINT>, PRIMARY KEY ((profile_id), video_id));
 

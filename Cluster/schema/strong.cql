@@ -28,11 +28,11 @@ CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUI
 
 -- One account's decisions, in one order: version is new with each change, which names the one before. By kind, a row is
 -- a session (turn is its newest refresh token, plus 2^32 for each void one before it; esn the device's serial number;
--- lock_id the profile lock that it has opened), a stream (with its lease, the plan that it began with, and the nodes
--- that renew it from memory), a download, a returned download that still counts (all three until held_until), or a
--- profile. leaving is the email address's digest while the account is being erased. A metered stream has its unreserved
--- bytes in turn, and its end in used_at. A download has the expiry of its URLs in used_at, and a session the start of
--- its profile's rest in held_until.
+-- lock_id the profile lock that it has opened), a stream (with its lease, the plan that it began with, and the journals
+-- of the nodes that batch its renewals), a download, a returned download that still counts (all three until
+-- held_until), or a profile. leaving is the email address's digest while the account is being erased. A metered stream
+-- has its unreserved bytes in turn, and its end in used_at. A download has the expiry of its URLs in used_at, and a
+-- session the start of its profile's rest in held_until.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN
   STATIC, leaving TEXT STATIC, kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP,
   used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, watchers
@@ -43,7 +43,8 @@ CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password
 CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID, PRIMARY KEY ((minute), at,
   session_id)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
--- Until when heartbeats have extended each stream's lease. The later of this and the account's row counts.
+-- Until when heartbeats have extended each stream's lease. The latest of this, the account's row and the journals that
+-- it names counts.
 CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
   gc_grace_seconds = 10800;
 
@@ -70,6 +71,16 @@ CREATE TABLE IF NOT EXISTS staff_sign_outs (session_id TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id
   UUID, is_blackout BOOLEAN, territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY
   KEY ((video_id), id));
+
+-- What one run of a node has acknowledged to players in one period of five minutes. kind is lease, position or events.
+-- A partition is deleted once its entries are in their own tables.
+CREATE TABLE IF NOT EXISTS heartbeats (journal UUID, period BIGINT, kind TEXT, profile_id UUID, name BLOB, value
+  BLOB, PRIMARY KEY ((journal, period), kind, profile_id, name)) WITH default_time_to_live = 604800 AND
+  gc_grace_seconds = 10800;
+
+-- The journals that may have rows in heartbeats, in their newest period or the one before.
+CREATE TABLE IF NOT EXISTS heartbeat_journals (shard INT, journal UUID, host_id UUID, period BIGINT, PRIMARY KEY
+  ((shard), journal)) WITH default_time_to_live = 604800;
 
 -- Streams that were begun without a quorum, for three days. Each is checked when the quorum returns.
 CREATE TABLE IF NOT EXISTS outage_starts (user_id UUID, id TIMEUUID, session_id UUID, video_id TEXT, plan TEXT,
@@ -184,8 +195,3 @@ CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
 
 -- A row for each node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
-
-CREATE TABLE IF NOT EXISTS heartbeats (journal UUID, period BIGINT, kind TEXT, profile_id UUID, name BLOB, value BLOB, PRIMARY KEY ((journal, period),
-      kind, profile_id, name)) WITH default_time_to_live = 604800 AND gc_grace_seconds = 10800;
-
-CREATE TABLE IF NOT EXISTS heartbeat_journals (shard INT, journal UUID, host_id UUID, period BIGINT, PRIMARY KEY ((shard), journal)) WITH default_time_to_live = 604800;
