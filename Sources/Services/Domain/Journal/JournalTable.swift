@@ -55,12 +55,12 @@ public struct JournalTable {
   // MARK: Entries
 
   /// The newest entry of a key. The caller chooses the consistency.
-  public static func newest(_ key: JournalEntry.Key, in journals: [UUID], periods: ClosedRange<Int64>)
+  public static func newest(_ key: JournalEntry.Key, in journal: UUID, periods: ClosedRange<Int64>)
     -> TableRead<JournalEntry?>
   {
     TableRead(
-      select + " WHERE journal IN ? AND period IN ? AND kind = ? AND profile_id = ? AND name = ?",
-      [.list(journals.map { .uuid($0) }), list(periods)] + values(of: key)
+      select + " WHERE journal = ? AND period IN ? AND kind = ? AND profile_id = ? AND name = ?",
+      [.uuid(journal), list(periods)] + values(of: key)
     ) { rows throws(QueryFailure) in
       try entries(of: key.kind, in: rows).max { $0.timestampMicroseconds < $1.timestampMicroseconds }
     }

@@ -107,15 +107,17 @@ public final class StreamLeases {
   {
     let row = Self.row(of: stream.id)
     let own = world.spawner.begin { try row.decode(await read(row.statement)) }
-    var end = stream.heldUntilMilliseconds
-    if !stream.watchers.isEmpty {
-      let first = JournalPeriod.number(atMilliseconds: now - Self.milliseconds - 2 * AccountStore.skewMilliseconds)
-      let last = JournalPeriod.number(atMilliseconds: now + AccountStore.skewMilliseconds)
-      let key = JournalEntry.Key(.lease, name: stream.id.bytes)
-      let batched = JournalTable.newest(key, in: stream.watchers, periods: first...last)
-      end = max(end, (try batched.decode(await read(batched.statement))?.timestampMicroseconds ?? 0) / 1000)
+    let first = JournalPeriod.number(atMilliseconds: now - Self.milliseconds - 2 * AccountStore.skewMilliseconds)
+    let last = JournalPeriod.number(atMilliseconds: now + AccountStore.skewMilliseconds)
+    let key = JournalEntry.Key(.lease, name: stream.id.bytes)
+    // One partition each, since a read may have to be serial.
+    let reads = stream.watchers.flatMap { journal in
+      (first...last).map { JournalTable.newest(key, in: journal, periods: $0...$0) }
     }
-    return max(end, try await own.result().get() ?? 0)
+    let batched = try await world.spawner.map(reads, atOnce: max(1, reads.count)) {
+      (try $0.decode(await read($0.statement))?.timestampMicroseconds ?? 0) / 1000
+    }
+    return max(stream.heldUntilMilliseconds, batched.max() ?? 0, try await own.result().get() ?? 0)
   }
 
   private static func row(of id: UUID) -> TableRead<Int64?> {

@@ -50,7 +50,7 @@ struct Bookmarks {
     let key = Sitting.Key(profileID: profileID, videoID: videoID).inJournal
     for named in try row.journals where !named.isCaughtUp {
       let periods = named.period...(named.period + 1)
-      guard let entry = await read(JournalTable.newest(key, in: [named.journal], periods: periods)) else { continue }
+      guard let entry = await read(JournalTable.newest(key, in: named.journal, periods: periods)) else { continue }
       if try entry.timestampMicroseconds > (newest?.timestampMicroseconds ?? row.writtenAtMicroseconds ?? 0) {
         newest = entry
       }
