@@ -164,6 +164,10 @@ struct Profiles {
     if known.contains(where: { $0.isLocked || $0.details.isForChild }) {
       try await passwords.checkAdult(form.password, request)
     }
+    // One that was inserted by CQL is not in the record.
+    if known.contains(where: { $0.id == id }), try await !store.readCommitted(userID).profiles.contains(id) {
+      try await store.change(userID) { _ in ((), [AccountStore.add(profile: id, to: userID)]) }
+    }
     try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
     if !known.contains(where: { $0.id == id }), try await !store.read(userID).profiles.contains(id) { return }
