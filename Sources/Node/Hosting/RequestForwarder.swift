@@ -20,10 +20,11 @@ final class RequestForwarder {
     /// The client's IP address.
     let client: String
     let body: [UInt8]
-    let ageMicroseconds: Int
+    /// Since 1970. A paused node may read the request long after another has served it, and later ones.
+    let arrivalMicroseconds: Int64
 
-    init(_ request: WebRequest, age: Duration) {
-      ageMicroseconds = Int(age / .microseconds(1))
+    init(_ request: WebRequest, arrivalMicroseconds: Int64) {
+      self.arrivalMicroseconds = arrivalMicroseconds
       method = request.head.method.rawValue
       target = request.head.target.text
       authorization = request.head.value(of: "authorization") ?? ""
@@ -37,13 +38,13 @@ final class RequestForwarder {
       authorization = try reader.lengthPrefixedString()
       client = try reader.lengthPrefixedString()
       body = try reader.lengthPrefixed()
-      ageMicroseconds = try reader.number()
+      arrivalMicroseconds = Int64(try reader.count(max: 1 << 60))
     }
 
     func encode(to writer: inout ByteWriter) {
       for text in [method, target, authorization, client] { writer.lengthPrefixed(text) }
       writer.lengthPrefixed(body)
-      writer.count(ageMicroseconds)
+      writer.count(Int(max(0, arrivalMicroseconds)))
     }
 
     var head: RequestHead? {
@@ -101,7 +102,7 @@ final class RequestForwarder {
       switch dispatcher.decide(head) {
       case .answer(let response): answer(.success(Answer(response)))
       case .serve(var admitted):
-        admitted.age = .microseconds(request.ageMicroseconds)
+        admitted.age = .microseconds(max(0, clock.wallMicroseconds - request.arrivalMicroseconds))
         dispatcher.serve(admitted, head, body: RequestBody(request.body), local: client, peer: client) {
           answer(.success(Answer($0)))
         }
@@ -116,7 +117,8 @@ final class RequestForwarder {
       cluster.member(hostID)?.datacenter == cluster.member(cluster.localHostID)?.datacenter
     else { return nil }
     let now = clock.exactNow
-    let forwarded = Request(request, age: now - (RequestContext.current?.began ?? now))
+    let age = now - (RequestContext.current?.began ?? now)
+    let forwarded = Request(request, arrivalMicroseconds: clock.wallMicroseconds - Int64(age / .microseconds(1)))
     let answer = await suspend { call.ask(forwarded, of: hostID, within: Self.patience, completion: $0) }
     guard let response = try? answer.get().response, response.head.status < 500, response.head.status != 421 else {
       return nil
