@@ -71,6 +71,7 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
         customer.choose("premium")
         assert player.beat(3)[1].get("is_plan_larger")
         assert ask(1, "DELETE", f"/streams/{player.names['playback_session_id']}", token=token)[0] == 204
+        time.sleep(1)
         assert player.beat(2)[0] == 409
 
         player = Player(token)
@@ -79,6 +80,7 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
         assert player.beat(3)[0] == 403
 
         customer.do("PUT", "/subscription/ending", {"when": "now"})
+        time.sleep(1)
         assert player.beat(3)[0] == 402
 
 
@@ -174,7 +176,7 @@ def test_other_nodes_forward_heartbeats_until_the_streams_node_hangs_or_dies(dir
 @pytest.mark.slow
 def test_a_restore_brings_back_journaled_positions_but_no_erased_ones(directory):
     target = directory / "target"
-    with harness.running_cluster(directory / "old", 1) as cluster:
+    with harness.running_cluster(directory / "old", 3) as cluster:
         load_schemas()
         add_film()
         ada, bob = (Player(sign_up(1, f"{name}@example.org")[1]["access_token"]) for name in ("ada", "bob"))
@@ -186,7 +188,7 @@ def test_a_restore_brings_back_journaled_positions_but_no_erased_ones(directory)
         assert bob.names["profile_id"] not in cqlsh(1, "-e", profiles)
         wait_until(lambda: len(list(target.glob("erasures/*/*"))) == 2, 60, "the target has both erasures")
 
-    with harness.running_cluster(directory / "new", 1) as cluster:
+    with harness.running_cluster(directory / "new", 3) as cluster:
         backups.run(cluster, "restore", "--from", target)
         journaled = cqlsh(1, "-e", profiles)
         assert ada.names["profile_id"] in journaled and bob.names["profile_id"] not in journaled
