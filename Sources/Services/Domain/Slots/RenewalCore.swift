@@ -15,8 +15,14 @@ struct CheckedStream {
 
 struct RenewalCore: Core {
   enum Way: Equatable {
-    case write(toJournal: Bool)
-    case transaction(namesNode: Bool)
+    case write(to: Place)
+    case transaction
+  }
+
+  enum Place: Equatable {
+    case journal
+    /// - Parameter takesOver: whether the account is to name this node afterwards.
+    case row(takesOver: Bool)
   }
 
   /// A read of an account, numbered among the notices.
@@ -101,11 +107,11 @@ struct RenewalCore: Core {
   ///   - mayBatch: whether it is a heartbeat, and the journal takes entries.
   ///   - transactions: how many this node has under way.
   mutating func way(toRenew stream: PlayingStream?, until: Int64, mayBatch: Bool, transactions: Int) -> Way {
-    guard let stream else { return .transaction(namesNode: mayBatch) }
-    guard mayBatch else { return .write(toJournal: false) }
-    if stream.watchers.contains(journalID) { return .write(toJournal: !isRowDue(stream.id, until: until)) }
-    let takesOver = stream.hasRoomForWatcher && transactions < Self.maxTakeOvers
-    return takesOver ? .transaction(namesNode: true) : .write(toJournal: false)
+    guard let stream else { return .transaction }
+    if mayBatch, stream.watchers.contains(journalID) {
+      return .write(to: isRowDue(stream.id, until: until) ? .row(takesOver: false) : .journal)
+    }
+    return .write(to: .row(takesOver: mayBatch && stream.hasRoomForWatcher && transactions < Self.maxTakeOvers))
   }
 
   /// A manifest's own pass counts as the first row.

@@ -74,19 +74,22 @@ public final class StreamRenewals {
     }
     let mayBatch = request.isHeartbeat && known?.stream.budget == nil && leases.journal.currentPeriod != nil
     let way = core.way(toRenew: known?.stream, until: until, mayBatch: mayBatch, transactions: transactions)
-    if case .write(let toJournal) = way, var checked = known {
-      let isInJournal = toJournal ? await leases.writeToJournal(request.id, until: until) : false
+    if case .write(let place) = way, var checked = known {
+      let isInJournal = place == .journal ? await leases.writeToJournal(request.id, until: until) : false
       let isStored = isInJournal ? true : try await leases.writeToRow(request.id, until: until)
       // Once the lease has ended, its slot may be another's.
       if isStored, clock.wallMilliseconds < end {
         if isInJournal { sometimes("stream renewed in a batch") } else { sometimes("stream renewed without consensus") }
         checked.stream.heldUntilMilliseconds = until
         core.didRenew(checked.stream, isInRow: !isInJournal, now: clock.now)
+        if place == .row(takesOver: true) {
+          takeOver(request, until: until)
+          checked.stream.watchers.append(leases.journal.id)
+        }
         return renewal(of: checked, beganAt: began)
       }
     }
-    let checked = try await renewInAccount(request, until: until, namingNode: way == .transaction(namesNode: true))
-    return renewal(of: checked, beganAt: began)
+    return renewal(of: try await renewInAccount(request, until: until, namingNode: mayBatch), beganAt: began)
   }
 
   /// In milliseconds since 1970; 0 unless a node gave this lease out for the stream.
@@ -163,6 +166,14 @@ public final class StreamRenewals {
   }
 
   // MARK: By a transaction
+
+  /// The player does not wait for it, since the stream's last node may hang, and hold transactions up. If it fails, the
+  /// next heartbeat tries again.
+  private func takeOver(_ request: Request, until: Int64) {
+    RequestContext(id: "take-over", priority: .streaming).starting {
+      _ = world.spawner.spawn { _ = try? await self.renewInAccount(request, until: until, namingNode: true) }
+    }
+  }
 
   private func renewInAccount(_ request: Request, until: Int64, namingNode: Bool) async throws -> CheckedStream {
     transactions += 1

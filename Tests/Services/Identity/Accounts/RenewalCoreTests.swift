@@ -32,13 +32,13 @@ import World
   }
 
   @Test mutating func onlyANamedNodeUsesItsJournal() {
-    #expect(way() == .transaction(namesNode: true))
-    #expect(way(transactions: 16) == .write(toJournal: false))
+    #expect(way() == .write(to: .row(takesOver: true)))
+    #expect(way(transactions: 16) == .write(to: .row(takesOver: false)))
     stream.watchers = (1...8).map { UUID(high: 9, low: $0) }
-    #expect(way() == .write(toJournal: false))
+    #expect(way() == .write(to: .row(takesOver: false)))
     stream.watchers[3] = Self.journal
-    #expect(way() == .write(toJournal: true))
-    #expect(way(after: 260) == .write(toJournal: false))
+    #expect(way() == .write(to: .journal))
+    #expect(way(after: 260) == .write(to: .row(takesOver: false)))
   }
 
   @Test mutating func aReadIsKeptOnlyByANamedNodeAndIfNoNoticeHasOvertakenIt() {
