@@ -114,7 +114,9 @@ import World
     return try #require(player.answer)
   }
 
-  private func sendHeartbeat(of player: Player, step: Int = 20_000, hasEvent: Bool = false) throws {
+  private func sendHeartbeat(of player: Player, step: Int = 20_000, hasEvent: Bool = false, to host: TestHost? = nil)
+    throws
+  {
     player.position += step
     player.sequence += 1
     var members = #""playback_session_id":"\#(player.stream)","position_ms":\#(player.position)"#
@@ -123,7 +125,7 @@ import World
       let event = #"{"sequence":\#(player.sequence),"kind":"switch","at_ms":\#(loop.clock.wallMilliseconds)}"#
       members += #","device_type":"web","events":[\#(event)]"#
     }
-    try send("PUT /api/v1/playback/heartbeat", members, by: player, to: first)
+    try send("PUT /api/v1/playback/heartbeat", members, by: player, to: host ?? first)
   }
 
   /// Each takes 20 seconds, and ends with the heartbeat's answer.
@@ -356,6 +358,43 @@ import World
     #expect(try manifest(for: players[0], on: "phone", at: second).status == 409)
     pass(480)
     #expect(journaledKinds.isEmpty && bed.rows("SELECT journal FROM marquee_strong.heartbeat_journals").isEmpty)
+  }
+
+  @Test func rowsThatNoNodeHasWrittenDoNotStopAReplay() throws {
+    let players = try play(32)
+    first.jobRunner.stop()
+    try beat(players, hasEvent: true)
+    let journal = try #require(bed.rows("SELECT journal FROM marquee_strong.heartbeat_journals").first)
+    let partition = "\(journal), \(loop.clock.wallMilliseconds / 300_000)"
+    for kind in ["position", "events"] {
+      cql(
+        "INSERT INTO marquee_strong.heartbeats (journal, period, kind, profile_id, name, value)"
+          + " VALUES (\(partition), '\(kind)', \(UUID.blank), 0x00, 0xff)")
+    }
+    for (number, period) in ["\(Int64.max)", "\(Int64.min)", "null"].enumerated() {
+      cql(
+        "INSERT INTO marquee_strong.heartbeat_journals (shard, journal, host_id, period)"
+          + " VALUES (7, \(Player(number).user), \(first.hostID), \(period))")
+    }
+    start(second)
+    pass(6)
+    #expect(eventCount == 32 * 3 && Set(bookmarks) == [players[0].position])
+  }
+
+  @Test func aTakeOverDoesNotWaitForItsTransaction() throws {
+    let player = try play()[0]
+    pass(20)
+    store.heldText = "IF version"
+    store.held = []
+    try sendHeartbeat(of: player, to: second)
+    pass(1)
+    #expect(player.answer?.status == 200 && player.lease?.hasSuffix("\(second.hostID)") == true)
+    for transaction in store.held.take() ?? [] { transaction() }
+    pass(20)
+    _ = writtenTables()
+    try sendHeartbeat(of: player, to: second)
+    pass(1)
+    #expect(Set(writtenTables().filter { !$0.hasPrefix("playback") }).isDisjoint(with: ["stream_leases", "accounts"]))
   }
 
   @Test(arguments: [0, 30]) func exportAndErasureReachTheJournal(secondsLater: Int) throws {

@@ -38,6 +38,7 @@ extension EventReport: ByteCodable {
       event.kind = kind
       event.sequence = try reader.signedVarint()
       event.atMilliseconds = try reader.signedVarint()
+      guard (0...1 << 50).contains(event.atMilliseconds) else { throw .badValue("time of an event") }
       event.durationMilliseconds = try reader.signedVarint()
       event.bitrate = try reader.signedVarint()
       event.error = try reader.flag() ? try reader.lengthPrefixedString() : nil

@@ -29,7 +29,7 @@ final class JournaledEvents {
     self.writer = writer
     self.clock = clock
     journal.replays[.events] = { entries in
-      try await writer.write(entries.map { try $0.value.withReader(EventReport.init) })
+      try await writer.write(entries.compactMap { try? $0.value.withReader(EventReport.init) })
     }
   }
 

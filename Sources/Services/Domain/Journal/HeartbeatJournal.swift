@@ -62,7 +62,8 @@ public final class HeartbeatJournal {
   /// New for each run of the node.
   public let id: UUID
   public let hostID: UUID
-  /// Each writes entries of its kind to their own table. It may get an entry again, or one that is outdated.
+  /// Each writes entries of its kind to their own table. It may get an entry again or an outdated one, and skips one
+  /// that it cannot decode.
   public var replays: [JournalEntry.Kind: ([JournalEntry]) async throws -> Void] = [:]
   let table: JournalTable
   /// Those that have not been deleted, oldest first.

@@ -37,6 +37,8 @@ public struct JournalEntry {
 /// Periods are numbered since 1970.
 public enum JournalPeriod {
   static let milliseconds: Int64 = 300_000
+  /// Their times fit into a timestamp.
+  static let numbers = 0...Int64(Int32.max)
   /// After its end, in this order: a write no longer counts, its node deletes it, and any node may. The gaps allow for
   /// leases that are still running, for slow reads and for clocks that differ.
   static let lateMilliseconds: Int64 = 60_000

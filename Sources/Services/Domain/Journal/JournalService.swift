@@ -17,6 +17,7 @@ public final class JournalService: Service {
   private let isClockRight: () -> Bool
   /// By shard, those that were replayed before they were overdue.
   private var replayed: [Int32: Set<JournalTable.Listing>] = [:]
+  private var hasReplayedEarlierRuns = false
   private var replayedEntries = 0
 
   private var table: JournalTable { journal.table }
@@ -60,10 +61,11 @@ public final class JournalService: Service {
   private func replayOthers(in round: JobRound) async {
     let ownShard = JournalTable.shard(of: journal.hostID)
     // Only this node knows that it has restarted.
-    let shards = (0..<JournalTable.shards).filter { round.owns($0) || ($0 == ownShard && replayed[$0] == nil) }
+    let shards = (0..<JournalTable.shards).filter { round.owns($0) || ($0 == ownShard && !hasReplayedEarlierRuns) }
     await round.each(shards) { shard in
       var done: Set<JournalTable.Listing> = []
-      for listing in try await table.listings(in: shard) where listing.journal != journal.id {
+      let listings = try await table.listings(in: shard).filter { $0.journal != journal.id }
+      await round.each(listings) { listing in
         if hasEnded(listing.period, forMilliseconds: JournalPeriod.overdueMilliseconds) {
           try await close(listing)
         } else if listing.hostID == journal.hostID || !isLive(listing.hostID) {
@@ -72,6 +74,9 @@ public final class JournalService: Service {
         }
       }
       replayed[shard] = done
+      if shard == ownShard {
+        hasReplayedEarlierRuns = listings.allSatisfy { $0.hostID != journal.hostID || done.contains($0) }
+      }
     }
   }
 

@@ -119,7 +119,7 @@ public struct JournalTable {
       let value: Blob? = try row.optional("value")
       return JournalEntry(
         JournalEntry.Key(kind, profileID: try row.required("profile_id"), name: name.bytes),
-        timestampMicroseconds: try row.required("at"), value: value?.bytes ?? [])
+        timestampMicroseconds: try row.optional("at") ?? 0, value: value?.bytes ?? [])
     }
   }
 
@@ -148,8 +148,11 @@ public struct JournalTable {
       "SELECT journal, host_id, period FROM marquee_strong.heartbeat_journals WHERE shard = ?", [.int(Int(shard))],
       pageRows: Self.pageRows, spawner: world.spawner
     ) { rows in
-      listings += try rows.map {
-        try Listing(journal: $0.required("journal"), hostID: $0.required("host_id"), period: $0.required("period"))
+      for row in rows {
+        guard let hostID: UUID = try row.optional("host_id"), let period: Int64 = try row.optional("period"),
+          JournalPeriod.numbers.contains(period)
+        else { continue }
+        listings.append(Listing(journal: try row.required("journal"), hostID: hostID, period: period))
       }
       return true
     }

@@ -55,7 +55,7 @@ struct Bookmarks {
         newest = entry
       }
     }
-    return try newest.map { try Sitting($0, heardAt: clock.now) }
+    return newest.flatMap { try? Sitting($0, heardAt: clock.now) }
   }
 
   /// Deletes a title's positions from the journals that its bookmark names.

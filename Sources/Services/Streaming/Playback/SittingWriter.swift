@@ -105,8 +105,8 @@ final class SittingWriter {
   func endBeatingSittings() async throws { try await endAll(sittings.removeBeating()) }
 
   private func replay(_ entries: [JournalEntry]) async throws {
-    _ = try await world.spawner.map(entries, atOnce: Self.endedAtOnce) { [self] entry in
-      let sitting = try Sitting(entry, heardAt: world.clock.now)
+    let journaled = entries.compactMap { try? Sitting($0, heardAt: world.clock.now) }
+    _ = try await world.spawner.map(journaled, atOnce: Self.endedAtOnce) { [self] sitting in
       let row = try await session.read(ViewingTable.bookmark(of: sitting.report.videoID, profileID: sitting.profileID))
       // Most players have gone on at another node.
       if let row, try row.bookmark.episodeID == sitting.report.episodeID,
