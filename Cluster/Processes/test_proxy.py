@@ -100,7 +100,7 @@ def test_a_players_heartbeats_keep_to_one_node(directory, program):
             request("POST", f"{SITE}/api/v1/playback/manifest", {}, token="one")
             request("GET", f"{SITE}/api/v1/profiles", token="one")
         assert nodes_reached("playbackHeartbeat") == 1 and nodes_reached("profiles") > 1
-        assert (nodes_reached("(playbackHeartbeat|playbackManifest)") == 1) == (program != "nginx")
+        assert (nodes_reached("(?:playbackHeartbeat|playbackManifest)") == 1) == (program != "nginx")
         for player in range(20):
             request("PUT", f"{SITE}/api/v1/playback/heartbeat", {}, token=f"player{player}")
         assert nodes_reached("playbackHeartbeat") > 1
