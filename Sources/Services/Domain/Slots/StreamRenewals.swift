@@ -64,10 +64,12 @@ public final class StreamRenewals {
   /// - Parameter whenKnown: is called if the stream is found before a transaction is needed.
   func renew(_ request: Request, whenKnown: () -> Void = {}) async throws -> StreamRenewal {
     guard !PlayingStream.isTooOld(request.id, by: clock) else { throw StreamRefusal.ended }
-    let began = clock.wallMilliseconds
+    // From the request's arrival, or one that has waited at a paused node would hold a silent player's slot.
+    let waited = RequestContext.current?.began.map { clock.exactNow - $0 } ?? .zero
+    let began = clock.wallMilliseconds - Int64(waited / .milliseconds(1))
     let until = began + StreamLeases.milliseconds
     let end = isClockRight() ? leaseEnd(request.lease, of: request.id) : 0
-    let known = began < end ? try await check(request) : nil
+    let known = clock.wallMilliseconds < end ? try await check(request) : nil
     if let known {
       whenKnown()
       try await takeDowns.check(known.stream.videoID)
