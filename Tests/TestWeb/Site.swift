@@ -72,6 +72,8 @@ public struct Site {
       loop.drain()
       // An edit waits until other nodes have noticed it.
       if case .scope = admitted.route.access, outcome.result == nil { loop.pass(.milliseconds(1100)) }
+      // A heartbeat may wait for others.
+      if admitted.route.operation == "playbackHeartbeat", outcome.result == nil { loop.pass(.milliseconds(340)) }
       return try read(outcome.get(), of: admitted.route)
     }
   }
