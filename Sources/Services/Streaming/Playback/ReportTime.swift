@@ -4,6 +4,9 @@
 // follows the stored one, since another node's clock may be ahead.
 
 struct ReportTime {
+  /// An arrival is known only so exactly.
+  private static let marginMicroseconds: Int64 = 20_000
+
   /// Both in microseconds since 1970.
   let timestamp: Int64
   private let now: Int64
@@ -18,7 +21,7 @@ struct ReportTime {
 
   /// A report that was stored while this one waited, such as a pause, stays the newer.
   func timestamp(after stored: Int64) -> Int64 {
-    let isOvertaken = timestamp < stored && stored < now
+    let isOvertaken = timestamp + Self.marginMicroseconds < stored && stored < now
     return isOwn || isOvertaken ? timestamp : max(timestamp, stored &+ 1)
   }
 }
