@@ -1,7 +1,7 @@
 // Group commit for heartbeats. Their leases, positions and events go into one quorum write, to a partition of this
 // node's own, so that a heartbeat costs the same in a cluster of any size.
 //
-// Whoever adds an entry later writes it to its own table, and then releases it. `JournalService` replays the rest.
+// The service that adds an entry later writes it to its own table, and releases it. `JournalService` replays the rest.
 
 import Base
 import Sessions
