@@ -28,7 +28,12 @@ import Testing
 
   @Test func seedsDrawDifferentFaults() {
     let drawn = (0..<200).map { Swarm(seed: $0) }
-    for kind in FaultKind.allCases { #expect(drawn.contains { $0.faults.contains(kind) }, "\(kind)") }
+    var streaming = drawn[0]
+    streaming.use(workloads: ["streams"])
+    for kind in FaultKind.allCases {
+      let runs = FaultKind.ofStreams.contains(kind) ? [streaming] : drawn
+      #expect(runs.contains { $0.faults.contains(kind) }, "\(kind)")
+    }
     #expect(drawn.contains { $0.isGroupDurable } && drawn.contains { !$0.isGroupDurable })
     #expect(drawn.allSatisfy { !$0.faults.isEmpty })
   }
