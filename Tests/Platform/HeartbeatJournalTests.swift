@@ -90,12 +90,12 @@ import World
     for _ in 0..<(2 * seconds) { loop.pass(.milliseconds(500)) }
   }
 
-  private func send(_ line: String, _ members: String, by player: Player, to host: TestHost) throws {
+  private func send(_ line: String, _ members: String?, by player: Player, to host: TestHost) throws {
     let now = loop.clock.wallSeconds
     let claims = BearerClaims(
       subject: "\(player.user)", audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: now + 300)
     let token = try #require(BearerTokens(secret: Site.secret)).mint(claims)
-    let body = Array(#"{"video_id":"film","profile_id":"\#(player.user)",\#(members)}"#.utf8)
+    let body = members.map { Array(#"{"video_id":"film","profile_id":"\#(player.user)",\#($0)}"#.utf8) } ?? []
     let head = try Site.head(
       "\(line) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: \(body.count)")
     guard case .serve(let admitted) = host.apiDispatcher.decide(head) else { throw Problem.notFound() }
@@ -410,6 +410,19 @@ import World
     #expect(!journaledKinds.contains("position"))
     pass(500)
     #expect(bookmarks.isEmpty && bed.rows("SELECT video_id FROM marquee.viewing_history").isEmpty)
+  }
+
+  @Test func anErasureFindsThePositionsOfATitleThatPlayedOnAfterItsRemoval() throws {
+    let player = try play()[0]
+    try beat([player])
+    try send("DELETE /api/v1/history/film?profile_id=\(player.user)", nil, by: player, to: second)
+    pass(1)
+    #expect(player.answer?.status == 204 && !journaledKinds.contains("position"))
+    try beat([player])
+    #expect(bookmarks.isEmpty && journaledKinds.contains("position"))
+    let playback = try service("PlaybackService")
+    try loop.run { try await playback.forget(profile: player.user) }
+    #expect(!journaledKinds.contains("position") && bed.rows("SELECT period FROM marquee.removed_journals").isEmpty)
   }
 
   @Test func untilTheLevelRisesOnlyTheLastReleasesRowsAreWritten() throws {

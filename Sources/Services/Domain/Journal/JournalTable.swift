@@ -73,6 +73,15 @@ public struct JournalTable {
         + " AND name = ?", [.uuid(journal), list(periods)] + values(of: key))
   }
 
+  /// The same for all of a profile's positions.
+  public static func deletePositions(of profileID: UUID, in journal: UUID, periods: ClosedRange<Int64>)
+    -> SimpleStatement
+  {
+    SimpleStatement(
+      "DELETE FROM marquee_strong.heartbeats WHERE journal = ? AND period IN ? AND kind = ? AND profile_id = ?",
+      [.uuid(journal), list(periods), .text(JournalEntry.Kind.position.rawValue), .uuid(profileID)])
+  }
+
   /// - Returns: false if too few replicas are up.
   func add(_ entries: [JournalEntry], to listing: Listing) async throws(QueryFailure) -> Bool {
     let rows = entries.map { entry -> [CQLValue] in

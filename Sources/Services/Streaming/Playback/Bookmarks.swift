@@ -13,6 +13,14 @@ import World
 
 /// Loop-bound.
 struct Bookmarks {
+  static let table = ServiceTable(
+    "marquee.removed_journals",
+    "The partitions of marquee_strong.heartbeats that a bookmark named when it was removed during playback.",
+    """
+    (profile_id UUID, journal UUID, period BIGINT, PRIMARY KEY ((profile_id), journal, period)) WITH
+    default_time_to_live = \(JournalTable.keptSeconds)
+    """)
+
   let session: AvailableSession
   let clock: any Clock
 
@@ -38,9 +46,29 @@ struct Bookmarks {
 
   /// For an erasure, before the bookmarks are deleted.
   func deleteAllFromJournals(of profileID: UUID) async throws {
-    for row in try await session.read(ViewingTable.journaledBookmarks(of: profileID)) {
-      try await deleteFromJournals(row, of: row.videoID, profileID: profileID, timestamp: Person.endMicroseconds(clock))
+    let (rows, removed) = try await session.read(
+      ViewingTable.journaledBookmarks(of: profileID), Self.removedJournals(of: profileID))
+    let deletions = try (rows.flatMap { try $0.journals } + removed).map {
+      JournalTable.deletePositions(of: profileID, in: $0.journal, periods: Self.periods(around: $0))
     }
+    let timestamp = Person.endMicroseconds(clock)
+    for deletion in deletions { _ = try await session.execute(deletion, timestampMicroseconds: timestamp) }
+    guard !removed.isEmpty else { return }
+    let deletion = SimpleStatement("DELETE FROM marquee.removed_journals WHERE profile_id = ?", [.uuid(profileID)])
+    _ = try await session.execute(deletion, timestampMicroseconds: timestamp)
+  }
+
+  private static func removedJournals(of profileID: UUID) -> TableRead<[NamedJournal]> {
+    TableRead("SELECT journal, period FROM marquee.removed_journals WHERE profile_id = ?", [.uuid(profileID)]) {
+      rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) in
+        NamedJournal(try row.required("journal"), period: try row.required("period"), isCaughtUp: false)
+      }
+    }
+  }
+
+  private static func periods(around named: NamedJournal) -> ClosedRange<Int64> {
+    (named.period - 1)...(named.period + 1)
   }
 
   /// - Parameter row: with `journals` and `writtenAtMicroseconds`.
@@ -58,14 +86,18 @@ struct Bookmarks {
     return newest.flatMap { try? Sitting($0, heardAt: clock.now) }
   }
 
-  /// Deletes a title's positions from the journals that its bookmark names.
+  /// Deletes a title's positions from the journals that its bookmark names, before that is deleted. A player that goes
+  /// on adds more, so those journals are noted for an erasure.
   /// - Parameter row: with `journals`.
   func deleteFromJournals(_ row: ViewingRow, of videoID: String, profileID: UUID, timestamp: Int64) async throws {
     let key = Sitting.Key(profileID: profileID, videoID: videoID).inJournal
-    let deletions = try row.journals.map {
-      JournalTable.delete(key, in: $0.journal, periods: ($0.period - 1)...($0.period + 1))
+    let deletions = try row.journals.map { JournalTable.delete(key, in: $0.journal, periods: Self.periods(around: $0)) }
+    let notes = try row.journals.filter { !$0.isCaughtUp }.map {
+      SimpleStatement(
+        "INSERT INTO marquee.removed_journals (profile_id, journal, period) VALUES (?, ?, ?)",
+        [.uuid(profileID), .uuid($0.journal), .int($0.period)])
     }
-    _ = try await session.execute(deletions, timestampMicroseconds: timestamp)
+    _ = try await session.execute(deletions + notes, timestampMicroseconds: timestamp)
   }
 
   /// Another datacenter may have taken the position.

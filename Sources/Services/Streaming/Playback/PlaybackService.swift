@@ -17,7 +17,7 @@ import World
 public final class PlaybackService: Service {
   public static var settings: [any SettingsGroup.Type] { [PlaybackSettings.self] }
   public static var tables: [ServiceTable] {
-    ViewingTable.tables + [EpisodePositions.table, DecisionLog.table, PreferenceStore.table]
+    ViewingTable.tables + [Bookmarks.table, EpisodePositions.table, DecisionLog.table, PreferenceStore.table]
   }
 
   public let routes: [Route]
