@@ -82,7 +82,7 @@ def list_profiles() -> Maker:
 
 
 def refresh(player: Player, host: str, due: float) -> Request:
-    body = {"refresh_token": player.token(86_400, "marquee-refresh", jti="0")}
+    body = {"refresh_token": player.token(86_400, "marquee-refresh", jti="1")}
     return Request(host, Call("POST", "sessions/refresh", body).raw(), due)
 
 
