@@ -231,7 +231,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Events",
     imports: ["Base", "Codec", "Crypto", "Journal", "Ring", "Sessions", "Titles", "Viewers", "Web", "World"],
-    system: ["Glibc"],
+    system: ["Glibc", "Synchronization"],
     tests: ["Coordinator", "Data", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Training",

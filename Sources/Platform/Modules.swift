@@ -80,6 +80,7 @@ struct Module {
         ListService(session: $0.session, shelf: $0.shelf, world: $0.world, titles: $0.catalog)
       },
       Module(EventService.self) { $0.events },
+      Module(AttemptService.self) { $0.events.attempts },
       Module(ViewingReportService.self) {
         ViewingReportService(
           session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, rule: $0.viewingRule,
@@ -312,7 +313,7 @@ final class Assembly {
     let events = EventService(
       session: session, shelf: shelf, secrets: host.secrets, world: world, cluster: CountingCluster(host),
       journal: journal, titles: catalog, experiments: home, rule: viewingRule,
-      isEdge: { edges?.hasEdge(named: $0) ?? false },
+      isEdge: { edges?.hasEdge(named: $0) ?? false }, hasCDN: cdnOrigin != nil,
       recorder: playbackLog)
     let fleet = FleetService(
       host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
@@ -340,8 +341,8 @@ final class Assembly {
       version: catalogVersion, streams: streams, journal: journal,
       downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
       withholdsPlans: host.settings.withholdsPlans, edges: fleet, heldEncode: encoding.heldEncode,
-      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, outageStarts: outageStarts,
-      historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
+      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, attempts: events.attempts,
+      outageStarts: outageStarts, historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }
 
   fileprivate lazy var delivery: DeliveryService = {

@@ -4,7 +4,7 @@
 public enum FeatureGate: String, CaseIterable, Sendable {
   case stripeDifferences, refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
   case cachedTitleFacts, heartbeatJournals
-  case imageVersions
+  case imageVersions, reportedAttempts
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -16,6 +16,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .keptRevocations: (6, "Undoing revocations in a restore")
     case .episodeLicensors: (6, "Viewing sums for each episode")
     case .imageVersions: (6, "Image URLs that name a version")
+    case .reportedAttempts: (6, "Failed starts that are known by a player's silence")
     case .cachedTitleFacts: (6, "Starts that take a title's rights and encode from memory")
     case .heartbeatJournals: (6, "Heartbeats that are stored in batches, and forwarded to their node")
     }

@@ -7,17 +7,20 @@ import World
 /// Loop-bound.
 final class EventCounter {
   let writer: EventWriter
-  let tree: SumTree
   private let cluster: CountingCluster
   private let queues: WorkQueues<SumTask>
   private let sweeper: MinuteSweeper
   private let worker: SumWorker
 
-  init(quality: Quality, plan: ShardPlan, cluster: CountingCluster, session: AvailableSession, world: World) {
+  init(
+    quality: Quality, attempts: AttemptLog, plan: ShardPlan, cluster: CountingCluster, session: AvailableSession,
+    world: World
+  ) {
     self.cluster = cluster
     queues = WorkQueues("events", backlogHours: Quality.backlogHours, plan: plan, session: session, world: world)
-    tree = SumTree(quality: quality, queues: queues, partialSums: PartialSums(session: session, spawner: world.spawner))
-    writer = EventWriter(plan: plan, queues: queues, session: session, clock: world.clock)
+    let partialSums = PartialSums(session: session, spawner: world.spawner)
+    let tree = EventTree(quality: quality, queues: queues, partialSums: partialSums)
+    writer = EventWriter(plan: plan, queues: queues, attempts: attempts, session: session, clock: world.clock)
     sweeper = MinuteSweeper(
       tree: tree, plan: plan, queues: queues, cursors: CountCursors(session: session), clock: world.clock)
     worker = SumWorker(tree: tree, plan: plan, queues: queues, clock: world.clock)

@@ -12,6 +12,8 @@ extension EventReport: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.uuid(batch.sessionID)
     for text in [region, batch.videoID, batch.device, batch.edge ?? ""] { writer.lengthPrefixed(text) }
+    writer.uuid(batch.attemptID ?? batch.sessionID)
+    writer.signedVarint(batch.watchedMilliseconds ?? -1)
     writer.list(batch.events) { writer, event in
       writer.lengthPrefixed(event.kind.rawValue)
       for number in [event.sequence, event.atMilliseconds, event.durationMilliseconds, event.bitrate] {
@@ -30,6 +32,9 @@ extension EventReport: ByteCodable {
     batch.device = try reader.lengthPrefixedString()
     let edge = try reader.lengthPrefixedString()
     batch.edge = edge.isEmpty ? nil : edge
+    batch.attemptID = try reader.uuid()
+    let watched = try reader.signedVarint()
+    batch.watchedMilliseconds = watched < 0 ? nil : watched
     for _ in 0..<(try reader.count(max: EventBatch.maxEvents)) {
       var event = PlaybackEvent.blank
       guard let kind = PlaybackEvent.Kind(rawValue: try reader.lengthPrefixedString()) else {

@@ -21,6 +21,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   let quality: Quality
   let counter: EventCounter
   let journaled: JournaledEvents
+  public let attempts: AttemptService
   let plan: ShardPlan
   let shelf: Shelf
   private let session: AvailableSession
@@ -39,7 +40,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
   public init(
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: CountingCluster,
     journal: HeartbeatJournal, titles: any TitleSource, experiments: any PlayCounter, rule: ViewingRule,
-    isEdge: @escaping (String) -> Bool,
+    isEdge: @escaping (String) -> Bool, hasCDN: Bool = false,
     recorder: (any PlaybackRecorder)? = nil
   ) {
     self.rule = rule
@@ -54,12 +55,15 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     plan = ShardPlan(cluster: cluster, session: session, clock: world.clock)
     popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, plan: plan)
     quality = Quality(session: session, strictSession: cluster.session, world: world)
-    counter = EventCounter(quality: quality, plan: plan, cluster: cluster, session: session, world: world)
+    attempts = AttemptService(session: session, shelf: shelf, plan: plan, cluster: cluster, hasCDN: hasCDN, world: world)
+    counter = EventCounter(
+      quality: quality, attempts: attempts.log, plan: plan, cluster: cluster, session: session, world: world)
     journaled = JournaledEvents(journal: journal, writer: counter.writer, clock: world.clock)
   }
 
   public static var tables: [ServiceTable] {
-    Quality.tables + Popularity.tables + [ShardPlan.table, WorkQueueTable.table, CountCursors.table, PartialSums.table]
+    Quality.tables + Popularity.tables
+      + [ShardPlan.table, WorkQueueTable.table, CountCursors.table, PartialSums.eventTable]
   }
 
   public var jobs: [BackgroundJob] {

@@ -11,25 +11,21 @@ final class EventWriter {
   static let onTimeMilliseconds: Int64 = 90_000
   /// A small cluster marks the first batches of each minute too, so that a few events show within seconds.
   private static let maxEagerBatches = 30
-  /// A mark is good for the writes that begin within so long.
-  private static let markSpan = Duration.seconds(15)
   private static let partitionsAtOnce = 64
 
   private let plan: ShardPlan
-  private let queues: WorkQueues<SumTask>
+  private let marks: SumMarks
+  private let attempts: AttemptLog
   private let session: AvailableSession
   private let clock: any Clock
-  /// The partitions that this node has marked since `markedSince`.
-  private var marked: Set<EventPartition> = []
-  private var markedSince: Instant
   private var batches = (minute: Int64(0), count: 0, countBefore: 0)
 
-  init(plan: ShardPlan, queues: WorkQueues<SumTask>, session: AvailableSession, clock: any Clock) {
+  init(plan: ShardPlan, queues: WorkQueues<SumTask>, attempts: AttemptLog, session: AvailableSession, clock: any Clock) {
     self.plan = plan
-    self.queues = queues
+    self.attempts = attempts
     self.session = session
     self.clock = clock
-    markedSince = clock.now
+    marks = SumMarks(queues: queues, clock: clock)
   }
 
   /// Counts a report.
@@ -51,17 +47,18 @@ final class EventWriter {
       let inserts = some.flatMap { SimpleStatement.batches(of: Quality.insertEvent, rows: rows[$0] ?? []) }
       try await write(inserts, to: some, isEager: isQuiet && plan.queueCount == 1)
     }
+    try await attempts.write(reports.flatMap { AttemptRow.all(in: $0.batch) })
   }
 
   private func write(_ inserts: [SimpleStatement], to partitions: [EventPartition], isEager: Bool) async throws {
     let early = partitions.filter { isEager || !willBeSwept($0) }
     let write = try await OutagePolicy.acceptingOneReplica {
-      try await markAhead(early)
+      try await marks.markAhead(early)
       _ = try await session.skippingSync.execute(inserts)
     }
     let isUnsure = !write.hadQuorum
     let missed = partitions.filter { isUnsure || !(early.contains($0) || willBeSwept($0)) }
-    try await queues.post(missed.map { SumTask.count($0, needsAllReplicas: isUnsure) })
+    try await marks.mark(missed, needsAllReplicas: isUnsure)
   }
 
   private func willBeSwept(_ partition: EventPartition) -> Bool {
@@ -75,17 +72,5 @@ final class EventWriter {
     if minute != batches.minute { batches = (minute, 0, minute == batches.minute + 1 ? batches.count : 0) }
     batches.count += 1
     return max(batches.count, batches.countBefore)
-  }
-
-  private func markAhead(_ partitions: [EventPartition]) async throws(QueryFailure) {
-    guard !partitions.isEmpty else { return }
-    if clock.now - markedSince > Self.markSpan {
-      marked = []
-      markedSince = clock.now
-    }
-    let since = markedSince
-    let unmarked = partitions.filter { !marked.contains($0) }
-    try await queues.post(unmarked.map { SumTask.count($0, needsAllReplicas: false) })
-    if since == markedSince { marked.formUnion(unmarked) }
   }
 }

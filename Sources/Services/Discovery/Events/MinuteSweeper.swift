@@ -14,7 +14,7 @@ final class MinuteSweeper {
   /// How fast a shard catches up.
   private static let maxMinutesPerRound: Int64 = 60
 
-  private let tree: SumTree
+  private let tree: EventTree
   private let plan: ShardPlan
   private let queues: WorkQueues<SumTask>
   private let cursors: CountCursors
@@ -22,7 +22,7 @@ final class MinuteSweeper {
   /// By cursor, in minutes since 1970.
   private var positions: [String: (next: Int64, saved: Int64)] = [:]
 
-  init(tree: SumTree, plan: ShardPlan, queues: WorkQueues<SumTask>, cursors: CountCursors, clock: any Clock) {
+  init(tree: EventTree, plan: ShardPlan, queues: WorkQueues<SumTask>, cursors: CountCursors, clock: any Clock) {
     self.tree = tree
     self.plan = plan
     self.queues = queues
@@ -69,8 +69,8 @@ final class MinuteSweeper {
 
   /// An event that a quorum in another datacenter has acknowledged may not have arrived in this one.
   private func count(_ partition: EventPartition) async throws -> Int64 {
-    guard plan.hasSeveralDatacenters else { return try await tree.count(partition, at: nil) }
-    do { return try await tree.count(partition, at: .eachQuorum) } catch let failure as QueryFailure {
+    guard plan.hasSeveralDatacenters else { return try await tree.count(partition, at: nil).version }
+    do { return try await tree.count(partition, at: .eachQuorum).version } catch let failure as QueryFailure {
       guard failure.lacksReplicas else { throw failure }
       try await queues.post([.count(partition, needsAllReplicas: false)])
       return 0

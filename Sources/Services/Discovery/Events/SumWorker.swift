@@ -6,32 +6,57 @@ import Sessions
 import Web
 import World
 
+struct CountedSums {
+  /// Of two sums of a partition, the newer has the greater.
+  let version: Int64
+  /// In rows read.
+  let work: Int
+}
+
+struct MergedSums {
+  /// By source.
+  let versions: [Int: Int64]
+  /// In rows read.
+  let work: Int
+}
+
+/// Each step replaces one source of the next node and then tells that node's queue, so a step may be repeated, or taken
+/// by two nodes at once.
+protocol SumTree: AnyObject {
+  /// For so long after a mark, its partition's sums may change.
+  var markLifetime: Duration { get }
+  /// Reads a partition, and passes its sums on if their version is above `known`.
+  /// - Parameter consistency: nil for a local quorum.
+  func count(_ partition: EventPartition, at consistency: Consistency?, known: Int64) async throws -> CountedSums
+  /// Adds a node's sources up, and passes the result to its parent or, from the root, to the hour's totals.
+  /// - Returns: nil if it must be tried again.
+  func merge(_ node: SumNode) async throws -> MergedSums?
+}
+
 /// Loop-bound.
 final class SumWorker {
   private typealias Item = WorkQueues<SumTask>.Item
 
   /// The state of a partition that still has marks.
   private struct Progress {
-    var events: Int64 = 0
+    var version: Int64 = 0
     var nextCount: Instant
   }
 
-  /// By then the writes that a mark stands for have ended.
-  private static let markLifetime = Duration.seconds(40)
   /// While its marks last, a large partition is counted less often than a small one.
-  private static let pausePerEvent = Duration.milliseconds(20)
+  private static let pausePerRow = Duration.milliseconds(20)
   private static let maxPause = Duration.seconds(60)
   /// Marks get this much of a round, the newest first, so that a backlog does not hold up the merges.
   private static let countingTime = Duration.seconds(10)
 
-  private let tree: SumTree
+  private let tree: any SumTree
   private let plan: ShardPlan
   private let queues: WorkQueues<SumTask>
   private let clock: any Clock
   /// By queue.
   private var progress: [Int: [EventPartition: Progress]] = [:]
 
-  init(tree: SumTree, plan: ShardPlan, queues: WorkQueues<SumTask>, clock: any Clock) {
+  init(tree: any SumTree, plan: ShardPlan, queues: WorkQueues<SumTask>, clock: any Clock) {
     self.tree = tree
     self.plan = plan
     self.queues = queues
@@ -69,22 +94,22 @@ final class SumWorker {
   private func count(_ partition: EventPartition, _ marks: [Item], in queue: Int, _ round: JobRound) async throws {
     var state = progress[queue]?[partition] ?? Progress(nextCount: clock.now)
     guard clock.now >= state.nextCount else { return }
-    var ended = marks.filter { clock.now - $0.seenAt >= Self.markLifetime }
+    var ended = marks.filter { clock.now - $0.seenAt >= tree.markLifetime }
     var pause = Duration.zero
-    let events: Int64
+    let counted: CountedSums
     do {
-      events = try await tree.count(partition, at: consistency(toRemove: ended), known: state.events)
+      counted = try await tree.count(partition, at: consistency(toRemove: ended), known: state.version)
     } catch let failure as QueryFailure where failure.lacksReplicas && !ended.isEmpty {
       // The longer the outage has lasted, the less often this is tried.
       pause = (clock.now - ended[0].seenAt) / 10
       ended = []
-      events = try await tree.count(partition, at: nil, known: state.events)
+      counted = try await tree.count(partition, at: nil, known: state.version)
     }
-    state.events = max(state.events, events)
-    state.nextCount = clock.now + max(pause, min(Self.maxPause, Self.pausePerEvent * events))
+    state.version = max(state.version, counted.version)
+    state.nextCount = clock.now + max(pause, min(Self.maxPause, Self.pausePerRow * counted.work))
     progress[queue, default: [:]][partition] = state
     try await queues.finish(ended, in: queue)
-    try await round.throttle(afterRows: Int(events))
+    try await round.throttle(afterRows: counted.work)
   }
 
   private func consistency(toRemove marks: [Item]) -> Consistency? {
@@ -104,7 +129,7 @@ final class SumWorker {
       // A task from another datacenter may arrive before its sums.
       let done = tasks.filter { task in
         guard case .merge(_, let source, let events) = task.message else { return false }
-        return (total.events[source] ?? 0) >= events
+        return (total.versions[source] ?? 0) >= events
       }
       try await queues.finish(done, in: queue)
       try await round.throttle(afterRows: total.work)

@@ -54,6 +54,8 @@ public struct EventBatch: APIObject {
 
   public static var blank: Self { Self() }
   public var sessionID = UUID.blank
+  public var attemptID: UUID?
+  public var watchedMilliseconds: Int64?
   public var videoID = ""
   public var episodeID: String?
   public var device = ""
@@ -65,6 +67,8 @@ public struct EventBatch: APIObject {
   public var beganMilliseconds: Int64 { TimeUUIDs.milliseconds(of: sessionID) ?? 0 }
 
   private init() {}
+
+  public static func device(ofType type: String) -> String { devices.contains(type) ? type : "other" }
 
   /// Checks the times against `now`, and ignores the other fields of a heartbeat.
   public init(_ request: RequestValue, now: Int64) throws(Problem) {
@@ -84,10 +88,13 @@ public struct EventBatch: APIObject {
     field("video_id", &videoID) { try $0.identifier(maxBytes: Title.maxIDBytes) }
     field("episode_id", &episodeID, "For a series.") { try $0.identifier() }
     field("device_type", &device, "\(Self.devices.joined(separator: ", ")); any other is counted as other.") {
-      let device = try $0.text()
-      return Self.devices.contains(device) ? device : "other"
+      Self.device(ofType: try $0.text())
     }
     field("edge", &edge, "The id of the edge cache in use. An unknown one is ignored.")
+    field("attempt_id", &attemptID, "From the manifest response. Needed after a retry.")
+    field("watched_ms", &watchedMilliseconds, "With a stop or an error: the time played in this whole playback.") {
+      try $0.integer(in: 0...Self.maxAgeHours * 3_600_000)
+    }
     field("events", &events, "At most \(Self.maxEvents).") { [now] value in
       try value.items(max: Self.maxEvents).map { item in
         var event = PlaybackEvent(now: now)

@@ -252,7 +252,8 @@ public final class Dispatcher {
     } catch is CancellationError where admitted.context.hasClientLeft {
       response = HTTPRefusal.connectionClosed.problem.response
     } catch {
-      admitted.context.thrown = error
+      // A handler that has reworded an error has noted the original.
+      admitted.context.thrown = admitted.context.thrown ?? error
       response = Problem(error).response
     }
     if compressor.applies(to: admitted.route) { await compressor.compress(&response, for: head, of: admitted.route) }

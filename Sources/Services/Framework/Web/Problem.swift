@@ -19,7 +19,7 @@ public struct Problem: Error, Equatable, Sendable {
   /// Seconds after which trying again makes sense.
   public var retryAfterSeconds: Int?
   /// What else a program may need of it (RFC 9457, section 3.2).
-  var members: [JSON.Member]
+  public var members: [JSON.Member]
   /// The value of WWW-Authenticate (RFC 6750 section 3), with 401 and 403.
   var challenge: String?
   /// The value of Allow, with 405.

@@ -17,6 +17,7 @@ public struct PlaybackDecision: APIListItem {
   public var videoID = ""
   var refusal: String?
   public var why: String?
+  public var attempt: PlaybackAttempt?
 
   public mutating func list(_ field: inout APIFields) {
     field("at_ms", &atMilliseconds)
@@ -25,6 +26,7 @@ public struct PlaybackDecision: APIListItem {
     field("video_id", &videoID)
     field("refusal", &refusal, "The problem type. Absent if playback was allowed.")
     field("why", &why)
+    field("attempt", &attempt, "For a week, with the first request of an attempt to stream: what came of it.")
   }
 
   /// For a decision of the last three days. The text expires before its row, and brings back none that was erased.
@@ -81,64 +83,65 @@ extension GrantTerms {
 
 /// Loop-bound.
 struct DecisionLog {
+  /// An erasure finds an account's attempts by its decisions.
+  struct Attempt {
+    let id: UUID
+    let whenUnrecorded: () -> Void
+  }
+
   fileprivate static let maxShown = 50
   private static let pageRows = 2000
   /// Far ahead, and within the range of a time-based UUID.
   private static let latestMilliseconds: Int64 = 1 << 45
 
   let session: AvailableSession
-  let clock: any Clock
+  let attempts: (any AttemptRecorder)?
+  let world: World
 
   /// Records whether `decide` allows or refuses. The answer is given even if no replica takes the record, so it
   /// waits for no sync either.
   func recording<Answer>(
-    _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> (Answer, GrantTerms)
-  )
-    async throws -> Answer
-  {
+    _ videoID: String, _ sessionID: UUID, for profile: Profile, in attempt: Attempt? = nil,
+    _ decide: () async throws -> (Answer, GrantTerms)
+  ) async throws -> Answer {
+    func note(_ columns: KeyValuePairs<String, CQLValue>) async {
+      let retried = attempt.flatMap { $0.id == sessionID ? nil : CQLValue.uuid($0.id) } ?? .unset
+      let text =
+        "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, attempt_id"
+        + "\(columns.map { ", " + $0.key }.joined())) VALUES (?, ?, ?, ?, ?\(columns.map { _ in ", ?" }.joined()))"
+      let values = [.uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), retried]
+      let session = session.acting(for: .user(profile.userID)).skippingSync
+      do { _ = try await session.execute(text, values + columns.map(\.value)) } catch { attempt?.whenUnrecorded() }
+    }
     do {
       let (answer, terms) = try await decide()
-      await note(videoID, sessionID, for: profile, granted: terms)
+      await note([
+        "played_id": .text(terms.playedID), "is_download": .boolean(terms.kind == .download),
+        "ends_at": .timestamp(terms.endMilliseconds),
+      ])
       return answer
     } catch {
-      await note(videoID, sessionID, for: profile, refusal: Problem(error))
+      let refusal = Problem(error)
+      await note(["refusal": .text(refusal.name), "why": .text(refusal.text)])
       throw error
     }
   }
 
-  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, granted terms: GrantTerms) async {
-    _ = try? await session.acting(for: .user(profile.userID)).skippingSync.execute(
-      "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, played_id,"
-        + " is_download, ends_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
-      [
-        .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(terms.playedID),
-        .boolean(terms.kind == .download), .timestamp(terms.endMilliseconds),
-      ])
-  }
-
-  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem) async {
-    _ = try? await session.acting(for: .user(profile.userID)).skippingSync.execute(
-      "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, refusal, why)"
-        + " VALUES (?, ?, ?, ?, ?, ?)",
-      [
-        .uuid(profile.userID), .uuid(sessionID), .uuid(profile.id), .text(videoID), .text(refusal.name),
-        .text(refusal.text),
-      ])
-  }
-
   /// The newest first.
   func decisions(about userID: UUID, before milliseconds: Int64 = .max, limit: Int = maxShown)
-    async throws(QueryFailure) -> [PlaybackDecision]
+    async throws -> [PlaybackDecision]
   {
     let end = TimeUUIDs.first(atMilliseconds: max(0, min(milliseconds, Self.latestMilliseconds)))
     let rows = try await session.execute(
       "SELECT playback_session_id, profile_id, video_id, refusal, why FROM marquee.playback_decisions"
         + " WHERE user_id = ? AND playback_session_id < ? LIMIT ?", [.uuid(userID), .uuid(end), .int(limit)])
-    return try rows.map { row throws(QueryFailure) in
-      let id: UUID = try row.required("playback_session_id")
+    let ids: [UUID] = try rows.map { try $0.required("playback_session_id") }
+    let outcomes = try await attempts?.attempts(ids, of: userID) ?? [:]
+    return try zip(ids, rows).map { id, row in
       return PlaybackDecision(
         atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, sessionID: id, profileID: try row.required("profile_id"),
-        videoID: try row.required("video_id"), refusal: try row.optional("refusal"), why: try row.optional("why"))
+        videoID: try row.required("video_id"), refusal: try row.optional("refusal"), why: try row.optional("why"),
+        attempt: outcomes[id])
     }
   }
 
@@ -158,22 +161,35 @@ struct DecisionLog {
     }
   }
 
-  func forget(profile profileID: UUID, inAccount userID: UUID, spawner: Spawner) async throws {
-    let select = "SELECT playback_session_id, profile_id FROM marquee.playback_decisions WHERE user_id = ?"
-    try await session.scan(select, [.uuid(userID)], pageRows: 200, spawner: spawner) { rows in
-      let deletions = try rows.filter { try $0.optional("profile_id") == profileID }.map { row in
+  func forget(profile profileID: UUID, inAccount userID: UUID) async throws {
+    try await scan(userID) { rows in
+      let rows = try rows.filter { try $0.optional("profile_id") == profileID }
+      try await forgetAttempts(of: rows)
+      let deletions = try rows.map { row in
         SimpleStatement(
           "DELETE FROM marquee.playback_decisions WHERE user_id = ? AND playback_session_id = ?",
           [.uuid(userID), .uuid(try row.required("playback_session_id") as UUID)])
       }
-      _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(clock))
-      return true
+      _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
     }
   }
 
   func forget(account userID: UUID) async throws {
+    try await scan(userID, take: forgetAttempts)
     let deletion = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)])
-    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(clock))
+    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
+  }
+
+  private func scan(_ userID: UUID, take: ([ResultRow]) async throws -> Void) async throws {
+    let select = "SELECT playback_session_id, profile_id, attempt_id FROM marquee.playback_decisions WHERE user_id = ?"
+    try await session.scan(select, [.uuid(userID)], pageRows: 200, spawner: world.spawner) { rows in
+      try await take(Array(rows))
+      return true
+    }
+  }
+
+  private func forgetAttempts(of rows: [ResultRow]) async throws {
+    try await attempts?.forget(attempts: rows.map { try $0.optional("attempt_id") ?? $0.required("playback_session_id") })
   }
 
   var route: Route {
@@ -187,11 +203,14 @@ struct DecisionLog {
 
   static let table = ServiceTable(
     "marquee.playback_decisions",
-    "Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.",
+    """
+    Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type. Only a
+    retry has an attempt_id.
+    """,
     """
     (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id TEXT, refusal TEXT, why TEXT, played_id TEXT,
-    is_download BOOLEAN, ends_at TIMESTAMP, PRIMARY KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY
-    (playback_session_id DESC) AND default_time_to_live = 7776000
+    is_download BOOLEAN, ends_at TIMESTAMP, attempt_id TIMEUUID, PRIMARY KEY ((user_id), playback_session_id)) WITH
+    CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live = 7776000
     """)
 }
 

@@ -9,6 +9,7 @@ struct Manifest: APIObject {
   static var blank: Self { Self() }
   var videoID = ""
   var sessionID = UUID.blank
+  var attemptID: UUID?
   var urls = ManifestURLs.blank
   var otherOrigins: [String] = []
   var drm: DRMAccess?
@@ -28,6 +29,7 @@ struct Manifest: APIObject {
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID)
     field("playback_session_id", &sessionID, "Send it with this playback's position reports.")
+    field("attempt_id", &attemptID, "For a stream. Send it with the events, and with a retry of this request.")
     field("manifests", &urls)
     field("other_origins", &otherOrigins, "Other origins at which the same media URLs are valid.")
     field("drm", &drm, "Null if the title is not encrypted.", presence: .nullable)

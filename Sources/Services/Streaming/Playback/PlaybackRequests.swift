@@ -8,6 +8,7 @@ struct PlayerDevice: APIObject, Equatable, Sendable {
   static var blank: Self { Self() }
   var type = ""
   var esn: String?
+  var appVersion: String?
   var drmCapabilities: [String] = []
   var encryptionSchemes: [String]?
   var capabilities = DeviceCapabilities()
@@ -15,6 +16,7 @@ struct PlayerDevice: APIObject, Equatable, Sendable {
   mutating func list(_ field: inout APIFields) {
     field("type", &type, "Such as smart_tv, phone or web.")
     field("esn", &esn, "The device's serial number.")
+    field("app_version", &appVersion, "Up to 32 bytes, for the quality reports.") { try $0.text(maxBytes: 32) }
     field("drm_capabilities", &drmCapabilities, "Such as widevine_l1.", presence: .defaulted)
     field("encryption_schemes", &encryptionSchemes, "From cenc and cbcs; others are ignored. Default: both.")
     capabilities.list(&field)
@@ -45,12 +47,18 @@ struct StreamRequest: APIObject {
   static var blank: Self { Self() }
   var manifest = ManifestRequest()
   var keepAlive = KeepAlive.heartbeat
+  var isReporting = false
+  var attemptID: UUID?
 
   mutating func list(_ field: inout APIFields) {
     manifest.list(&field)
     field(
       "keep_alive", &keepAlive, "Default: heartbeat. With media, media requests renew the stream within stream_limits.",
       presence: .defaulted)
+    field(
+      "reports_events", &isReporting, "The app sends events, so two minutes without one count as a failed start.",
+      presence: .defaulted)
+    field("attempt_id", &attemptID, "For a retry: that of the last manifest response or problem.")
   }
 }
 

@@ -37,7 +37,8 @@ public final class PlaybackService: Service {
     rule: ViewingRule, events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
     edges: (any EdgeDirectory)?,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
-    recorder: (any PlaybackRecorder)? = nil, outageStarts: OutageStartService? = nil, historyDays: Int = 0
+    recorder: (any PlaybackRecorder)? = nil, attempts: (any AttemptRecorder)? = nil,
+    outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner)
     preferences = PreferenceStore(session: session)
@@ -47,11 +48,11 @@ public final class PlaybackService: Service {
       session: session, shelf: shelf, titles: facts, bookmarks: Bookmarks(session: session, clock: world.clock),
       positions: episodes, preferences: preferences, seller: seller, withholdsPlans: withholdsPlans, world: world)
     let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
-    decisions = DecisionLog(session: session, clock: world.clock)
+    decisions = DecisionLog(session: session, attempts: attempts, world: world)
     starts = StreamStarts(
       grants: grants, writer: writer, decisions: decisions, streams: streams,
-      outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, recorder: recorder,
-      shelf: shelf, clock: world.clock, featureLevel: featureLevel)
+      outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, attempts: attempts,
+      recorder: recorder, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
       session: session, journal: journal, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,
       recorder: recorder, world: world, featureLevel: featureLevel)
@@ -96,6 +97,6 @@ public final class PlaybackService: Service {
   }
 
   public func forget(profile profileID: UUID, inAccount userID: UUID) async throws {
-    try await decisions.forget(profile: profileID, inAccount: userID, spawner: history.world.spawner)
+    try await decisions.forget(profile: profileID, inAccount: userID)
   }
 }

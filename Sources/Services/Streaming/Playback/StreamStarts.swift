@@ -3,6 +3,7 @@
 
 import AccountRecords
 import Base
+import Sessions
 import Slots
 import Titles
 import Viewers
@@ -18,6 +19,7 @@ struct StreamStarts {
   /// Nil unless streams may begin without a quorum.
   let outageStarts: OutageStartService?
   let events: any PlayerEventSink
+  let attempts: (any AttemptRecorder)?
   let recorder: (any PlaybackRecorder)?
   let shelf: Shelf
   let clock: any Clock
@@ -38,19 +40,51 @@ struct StreamStarts {
       ],
       result: .response(Manifest.self)
     ) { request in
-      let client = try PlaybackClient(request)
       let stream = try StreamRequest(request: request.json)
-      let id = self.events.playbackID(from: request.ids.time)
-      let manifest = try await self.manifest(
-        stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive)
+      let manifest = try await self.attempt(stream, request)
       return WebResponse(manifest)
     }.grantingTitle(needsQuorum: outageStarts == nil).startingStream()
+  }
+
+  /// Notes the answer as part of an attempt to play, and names that attempt in it.
+  private func attempt(_ stream: StreamRequest, _ request: WebRequest) async throws -> Manifest {
+    let client = try PlaybackClient(request)
+    let id = events.playbackID(from: request.ids.time)
+    let attemptID = attempts?.attemptID(of: id, retrying: stream.attemptID) ?? id
+    var attempt = AttemptRequest(attemptID: attemptID, playbackID: id)
+    attempt.userID = client.profile.userID
+    attempt.videoID = stream.manifest.videoID
+    attempt.episodeID = stream.manifest.episodeID
+    attempt.deviceType = stream.manifest.device.type
+    attempt.appVersion = stream.manifest.device.appVersion
+    attempt.userAgent = request.head.value(of: "user-agent") ?? ""
+    attempt.country = try shelf.viewer(of: request).region
+    attempt.isReporting = stream.isReporting
+    defer { attempts?.note(attempt) }
+    do {
+      var manifest = try await manifest(
+        stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive,
+        attempt: DecisionLog.Attempt(id: attemptID) { attempt.userID = nil })
+      manifest.attemptID = attemptID
+      attempt.episodeID = manifest.episode?.id
+      attempt.edge = manifest.edges?.first?.id
+      return manifest
+    } catch let error as CancellationError {
+      attempt.hasClientLeft = true
+      throw error
+    } catch {
+      RequestContext.current?.thrown = error
+      var problem = Problem(error)
+      attempt.problem = problem
+      problem.members.append(JSON.Member("attempt_id", attemptID.apiJSON))
+      throw problem
+    }
   }
 
   /// - Parameter sessionID: the playback's, of version 1.
   func manifest(
     _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account,
-    keepAlive: KeepAlive = .heartbeat
+    keepAlive: KeepAlive = .heartbeat, attempt: DecisionLog.Attempt? = nil
   ) async throws -> Manifest {
     func stream(of grant: PlaybackGrant, budget: StreamBudget? = nil) -> PlayingStream {
       var stream = PlayingStream(
@@ -79,7 +113,7 @@ struct StreamStarts {
       if keepAlive == .media { record(grant, sessionID, for: client) }
       return (manifest, terms(of: grant, budget: manifest.budget))
     }
-    return try await decisions.recording(request.videoID, sessionID, for: client.profile) {
+    return try await decisions.recording(request.videoID, sessionID, for: client.profile, in: attempt) {
       guard let outageStarts, keepAlive == .heartbeat else { return try await beginAtQuorum() }
       return try await outageStarts.grace.run(beginAtQuorum) {
         let grant = try await outageStarts.grace.readingLastKnown { try await grants.grant(request, to: client) }

@@ -1,5 +1,4 @@
-// Carries sums from a partition of events up to the hour's totals. Each step replaces one source of the next node and
-// then tells that node's queue, so a step may be repeated, or taken by two nodes at once.
+// Carries sums from a partition of events up to the hour's totals.
 
 import Ring
 import Sessions
@@ -7,11 +6,12 @@ import Web
 import World
 
 /// Loop-bound.
-final class SumTree {
+final class EventTree: SumTree {
   /// An empty source of the root. It says that the tree includes the events behind an earlier release's totals.
   private static let adoptedSource = -1
 
-  var partialSums: PartialSums
+  let markLifetime = SumMarks.writeTime
+  private let partialSums: PartialSums
   private let quality: Quality
   private let queues: WorkQueues<SumTask>
 
@@ -21,22 +21,18 @@ final class SumTree {
     self.partialSums = partialSums
   }
 
-  /// Reads a partition, and passes its sums on if it has more events than `known`.
-  /// - Parameter consistency: nil for a local quorum.
-  /// - Returns: its number of events.
-  func count(_ partition: EventPartition, at consistency: Consistency?, known: Int64 = 0) async throws -> Int64 {
+  /// Its version is its number of events.
+  func count(_ partition: EventPartition, at consistency: Consistency?, known: Int64 = 0) async throws -> CountedSums {
     let sums = try await quality.sumEvents(in: partition, at: consistency)
     if sums.events > known { try await pass(sums, as: partition.shard, to: partition.parent) }
-    return sums.events
+    return CountedSums(version: sums.events, work: Int(sums.events))
   }
 
-  /// Adds a node's sources up, and passes the result to its parent or, from the root, to the hour's totals.
-  /// - Returns: nil if it must be tried again.
-  func merge(_ node: SumNode) async throws -> PartialSums.Total? {
+  func merge(_ node: SumNode) async throws -> MergedSums? {
     guard var total = try await partialSums.total(of: node) else { return nil }
     if let parent = node.parent {
       try await pass(total.sums, as: node.source, to: parent)
-      return total
+      return MergedSums(versions: total.events, work: total.work)
     }
     let stored = try await quality.totals(of: node.hour)
     if total.events[Self.adoptedSource] == nil {
@@ -47,7 +43,7 @@ final class SumTree {
     }
     total.work += stored.count
     total.work += try await quality.saveTotals(total.sums, of: node.hour, over: stored)
-    return total
+    return MergedSums(versions: total.events, work: total.work)
   }
 
   private func pass(_ sums: EventSums, as source: Int, to node: SumNode) async throws {
