@@ -90,12 +90,19 @@ def add_players(service: Service, count: int, titles: Sequence[str]) -> list[Pla
 class Playback:
     """The players' turns are spread evenly over the 20 seconds, and their starts over `start_seconds`."""
 
-    def __init__(self, players: list[Player], hosts: list[str], client: PacedClient, is_round_robin: bool) -> None:
+    def __init__(
+        self,
+        players: list[Player],
+        hosts: list[str],
+        client: PacedClient,
+        is_round_robin: bool,
+        starts_per_second: int = STARTS_PER_SECOND,
+    ) -> None:
         self.players = players
         self.hosts = hosts
         self.client = client
         self.is_round_robin = is_round_robin
-        self.start_rounds = math.ceil(len(players) / STARTS_PER_SECOND / HEARTBEAT_SECONDS)
+        self.start_rounds = math.ceil(len(players) / starts_per_second / HEARTBEAT_SECONDS)
         self.start_seconds = self.start_rounds * HEARTBEAT_SECONDS
         self.is_stopped = False
 

@@ -7,6 +7,7 @@ It takes about a quarter of an hour. $MARQUEE_BINARY and $MARQUEE_LAST_RELEASE n
 
 import argparse
 import json
+import math
 import ssl
 import sys
 from functools import partial
@@ -32,6 +33,8 @@ EPISODES = 10
 VIEWING_MINUTES = 45
 HISTORY = History(viewings=40, listed=10, ratings=5)
 BROWSING_PLAYERS = 600
+# One node takes all starts, over TLS, and shares two cores with 17 others.
+START_SECONDS = 180
 MAX_CORES_RATIO = 0.45
 MAX_LOAD_MISMATCH = 1.5
 Json = dict[str, Any]
@@ -79,7 +82,8 @@ def measure_side(directory: Path, arguments: argparse.Namespace, side: Side) -> 
         requests = RequestCosts(meter, client, browsing)
         packet_cpu_us = requests.packet_cpu_us()
         operations = requests.all()
-        steady = measure_steady(side.name, Playback(players, service.hosts[:1], client, False), meter, arguments)
+        playback = Playback(players, service.hosts[:1], client, False, math.ceil(streams / START_SECONDS))
+        steady = measure_steady(side.name, playback, meter, arguments)
     steady.results.failures += steady.warm_up_failures
     expect_no_failures(f"{side.name}, streams", steady.results)
     paced = figure_tables.origin() | {
