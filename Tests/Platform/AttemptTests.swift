@@ -1,6 +1,8 @@
 // Attempts to play, from manifest requests and events to the report, through all services of a node.
 
+import Access
 import Base
+import HTTP
 import Media
 import Query
 import Sessions
@@ -69,7 +71,8 @@ import World
     let tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
     try host.load(Platform.modules(Platform.Outside(simulated: loop.world, tools: tools)))
     host.jobRunner.start(host.services.flatMap(\.jobs).filter { Self.jobs.contains($0.name) })
-    site = Site(RouteTable(host.services.flatMap(\.routes)), loop: loop, store: store)
+    let routes = host.services.flatMap(\.routes).filter { $0.listener == .api || $0.operation == "attempts" }
+    site = Site(RouteTable(routes), loop: loop, store: store)
   }
 
   private func pass(_ seconds: Int) { for _ in 0..<(4 * seconds) { loop.pass(.milliseconds(250)) } }
@@ -152,7 +155,8 @@ import World
     #expect(figures["video_start_failure_share"]?.number == 0.4 && figures["rebuffering_ratio"]?.number == 0.1)
     #expect((776...824).contains(figures["video_startup_time_p50_ms"]?.integer ?? 0))
     #expect(try groups(by: "error") == ["", "DECODE", "silence", "streams"])
-    #expect(try counts("hours=2&device=phone&country=DE&app_version=5.2") == ["attempts": 1, "refused": 1])
+    let filtered = try counts("hours=2&device=phone&country=DE&app_version=5.2")
+    #expect(filtered == ["attempts": 1, "refused": 1])
     #expect(try counts("hours=2&device=phone&country=GB").isEmpty)
     #expect(bed.rows("SELECT id FROM marquee.count_queues WHERE kind = 'attempts' ALLOW FILTERING").isEmpty)
   }

@@ -45,6 +45,8 @@ public struct Problem: Error, Equatable, Sendable {
     [
       RouteField("type", .string, format: "uri"), RouteField("title", .string), RouteField("status", .integer),
       RouteField("detail", .string, isRequired: false), RouteField("pointer", .string, isRequired: false),
+      RouteField("attempt_id", .string, format: "uuid", isRequired: false, "Of a manifest request, for its retry."),
+      RouteField("streams", .array(of: .object([])), isRequired: false, "Those in use, if there are too many."),
     ], name: { "Problem" })
 
   /// For people.
