@@ -55,16 +55,22 @@ CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAM
 CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed
   BOOLEAN, updated_at TIMESTAMP, journals MAP<UUID, BIGINT>, PRIMARY KEY ((profile_id), video_id));
 
+-- The partitions of marquee_strong.heartbeats that a bookmark named when it was removed during playback.
+CREATE TABLE IF NOT EXISTS removed_journals (profile_id UUID, journal UUID, period BIGINT, PRIMARY KEY ((profile_id),
+  journal, period)) WITH default_time_to_live = 604800;
+
 -- Where a profile left each episode, for two years, unless the series' bookmark is newer. A row with an empty
 -- episode_id says that the viewing history and other series' rows have been copied here. Its position_ms is a hash of
 -- the series' episodes at that time.
 CREATE TABLE IF NOT EXISTS episode_positions (profile_id UUID, series_id TEXT, episode_id TEXT, position_ms BIGINT,
   is_watched BOOLEAN, PRIMARY KEY ((profile_id), series_id, episode_id)) WITH default_time_to_live = 63072000;
 
--- Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.
+-- Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type. Only a retry
+-- has an attempt_id.
 CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id
-  TEXT, refusal TEXT, why TEXT, played_id TEXT, is_download BOOLEAN, ends_at TIMESTAMP, PRIMARY KEY ((user_id),
-  playback_session_id)) WITH CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live = 7776000;
+  TEXT, refusal TEXT, why TEXT, played_id TEXT, is_download BOOLEAN, ends_at TIMESTAMP, attempt_id TIMEUUID, PRIMARY
+  KEY ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live =
+  7776000;
 
 -- A profile's playback preferences. A null means that one was never set.
 CREATE TABLE IF NOT EXISTS profile_preferences (profile_id UUID, audio_language TEXT, audio_kind TEXT,
@@ -273,6 +279,21 @@ CREATE TABLE IF NOT EXISTS count_cursors (name TEXT PRIMARY KEY, minute BIGINT) 
 -- Partial sums of an hour's events, as a tree. A source is a shard, or a negated node. Its sums may take pages.
 CREATE TABLE IF NOT EXISTS event_sums (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT, sums
   BLOB, PRIMARY KEY ((hour, node), source, page)) WITH default_time_to_live = 691200;
+
+-- The manifest requests (sequence -1; kind granted, refused, failed or left) and the events start, rebuffer, error and
+-- stop of each attempt to play, for a week. account is the last 31 bits of user_id.
+CREATE TABLE IF NOT EXISTS playback_attempts (hour TIMESTAMP, shard INT, attempt_id TIMEUUID, playback_session_id
+  TIMEUUID, sequence INT, kind TEXT, account INT, is_reporting BOOLEAN, video_id TEXT, episode_id TEXT, device TEXT,
+  browser TEXT, system TEXT, app_version TEXT, country TEXT, source TEXT, error TEXT, duration_ms BIGINT, watched_ms
+  BIGINT, PRIMARY KEY ((hour, shard), attempt_id, playback_session_id, sequence)) WITH default_time_to_live = 604800;
+
+-- Partial sums of an hour's attempts to play, as in event_sums. events is their version.
+CREATE TABLE IF NOT EXISTS attempt_sums (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT,
+  sums BLOB, PRIMARY KEY ((hour, node), source, page)) WITH default_time_to_live = 691200;
+
+-- The sums of the attempts to play. node is 0 for an hour, 1 for a day, and 2 for an hour's counts of accounts.
+CREATE TABLE IF NOT EXISTS attempt_totals (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT,
+  sums BLOB, PRIMARY KEY ((hour, node), source, page)) WITH default_time_to_live = 34560000;
 
 -- Playbacks by the day of their start, for 120 days. Each has parts. positions has pairs of time and position.
 CREATE TABLE IF NOT EXISTS playbacks (day INT, shard INT, playback_id UUID, part BIGINT, video_id TEXT, country TEXT,

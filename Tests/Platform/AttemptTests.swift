@@ -104,7 +104,8 @@ import World
     }
     var members = #""playback_session_id":"\#(playback.id)","attempt_id":"\#(playback.attempt)","device_type":"web""#
     members += #","events":[\#(listed.joined(separator: ","))]"# + (watched.map { #","watched_ms":\#($0)"# } ?? "")
-    let answer = try send(inHeartbeat ? .put : .post, inHeartbeat ? "heartbeat" : "events", members, as: playback.person)
+    let answer = try send(
+      inHeartbeat ? .put : .post, inHeartbeat ? "heartbeat" : "events", members, as: playback.person)
     #expect(answer.status < 300 && answer.json?["events_problem"] == nil, "\(answer.text)")
   }
 
@@ -117,7 +118,9 @@ import World
   /// The counts that are not 0.
   private func counts(_ query: String = "hours=2") throws -> [String: Int64] {
     let members = try #require(try report(query)["current"]?.members)
-    let counts = members.filter { !$0.key.hasSuffix("_ms") && !$0.key.hasSuffix("_share") && !$0.key.hasSuffix("_ratio") }
+    let counts = members.filter {
+      !$0.key.hasSuffix("_ms") && !$0.key.hasSuffix("_share") && !$0.key.hasSuffix("_ratio")
+    }
     return Dictionary(uniqueKeysWithValues: counts.map { ($0.key, $0.value.integer ?? 0) }).filter { $0.value != 0 }
   }
 
@@ -183,7 +186,10 @@ import World
     pass(30)
     #expect(try counts() == ["attempts": 2, "plays": 1, "video_start_failures": 1, "retries": 1])
     // No erasure could find it, so it names no account.
-    #expect(bed.rows("SELECT account FROM marquee.playback_attempts WHERE kind = 'failed' ALLOW FILTERING") == ["null", "null"])
+    #expect(
+      bed.rows("SELECT account FROM marquee.playback_attempts WHERE kind = 'failed' ALLOW FILTERING") == [
+        "null", "null",
+      ])
   }
 
   @Test func anotherAccountCannotChangeAnAttempt() throws {
@@ -207,7 +213,8 @@ import World
   @Test func eventsInABusyNodesHeartbeatsReachTheirAttempt() throws {
     let playback = try play(as: 1, reports: false)
     for _ in 0..<31 { try tell(#""kind":"switch""#, of: playback) }
-    try tell(Self.start, #""kind":"rebuffer","duration_ms":500"#, Self.stop, of: playback, watched: 500, inHeartbeat: true)
+    try tell(
+      Self.start, #""kind":"rebuffer","duration_ms":500"#, Self.stop, of: playback, watched: 500, inHeartbeat: true)
     #expect(bed.rows("SELECT kind FROM marquee_strong.heartbeats").contains("events"))
     pass(45)
     #expect(try report()["current"]?["rebuffering_ratio"]?.number == 0.5)
@@ -222,7 +229,9 @@ import World
     #expect(try counts()["video_start_failures"] == 40)
     #expect(try recentAccounts("failed_to_start") == 1 && recentAccounts("measured") == 4)
     // Each of a single node's two shards has up to 16 of an account's texts.
-    let invented = try (groups(by: "error") + groups(by: "app_version")).filter { $0.hasPrefix("<e") || $0.hasPrefix("v") }
+    let invented = try (groups(by: "error") + groups(by: "app_version")).filter {
+      $0.hasPrefix("<e") || $0.hasPrefix("v")
+    }
     #expect(try invented.count <= 32 && groups(by: "error").contains("other"))
     pass(1260)
     #expect(try recentAccounts("measured") == 0)

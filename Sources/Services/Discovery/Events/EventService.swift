@@ -55,7 +55,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     plan = ShardPlan(cluster: cluster, session: session, clock: world.clock)
     popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, plan: plan)
     quality = Quality(session: session, strictSession: cluster.session, world: world)
-    attempts = AttemptService(session: session, shelf: shelf, plan: plan, cluster: cluster, hasCDN: hasCDN, world: world)
+    attempts = AttemptService(
+      session: session, shelf: shelf, plan: plan, cluster: cluster, hasCDN: hasCDN, world: world)
     counter = EventCounter(
       quality: quality, attempts: attempts.log, plan: plan, cluster: cluster, session: session, world: world)
     journaled = JournaledEvents(journal: journal, writer: counter.writer, clock: world.clock)

@@ -20,7 +20,8 @@ final class EventWriter {
   private let clock: any Clock
   private var batches = (minute: Int64(0), count: 0, countBefore: 0)
 
-  init(plan: ShardPlan, queues: WorkQueues<SumTask>, attempts: AttemptLog, session: AvailableSession, clock: any Clock) {
+  init(plan: ShardPlan, queues: WorkQueues<SumTask>, attempts: AttemptLog, session: AvailableSession, clock: any Clock)
+  {
     self.plan = plan
     self.attempts = attempts
     self.session = session

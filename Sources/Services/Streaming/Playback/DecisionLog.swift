@@ -189,7 +189,8 @@ struct DecisionLog {
   }
 
   private func forgetAttempts(of rows: [ResultRow]) async throws {
-    try await attempts?.forget(attempts: rows.map { try $0.optional("attempt_id") ?? $0.required("playback_session_id") })
+    try await attempts?.forget(
+      attempts: rows.map { try $0.optional("attempt_id") ?? $0.required("playback_session_id") })
   }
 
   var route: Route {

@@ -64,9 +64,12 @@ struct StreamStarts {
     do {
       var manifest = try await manifest(
         stream.manifest, id, for: client, of: request.account, keepAlive: stream.keepAlive,
-        attempt: DecisionLog.Attempt(id: attemptID) { attempt.userID = nil })
+        attempt: DecisionLog.Attempt(id: attemptID) { attempt.userID = nil }
+      ) { grant in
+        attempt.episodeID = grant.feature.episode?.id
+        attempt.country = grant.viewer.region
+      }
       manifest.attemptID = attemptID
-      attempt.episodeID = manifest.episode?.id
       attempt.edge = manifest.edges?.first?.id
       return manifest
     } catch let error as CancellationError {
@@ -81,10 +84,13 @@ struct StreamStarts {
     }
   }
 
-  /// - Parameter sessionID: the playback's, of version 1.
+  /// - Parameters:
+  ///   - sessionID: the playback's, of version 1.
+  ///   - whenGranted: is called before a slot is claimed.
   func manifest(
     _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account,
-    keepAlive: KeepAlive = .heartbeat, attempt: DecisionLog.Attempt? = nil
+    keepAlive: KeepAlive = .heartbeat, attempt: DecisionLog.Attempt? = nil,
+    whenGranted: @escaping (PlaybackGrant) -> Void = { _ in }
   ) async throws -> Manifest {
     func stream(of grant: PlaybackGrant, budget: StreamBudget? = nil) -> PlayingStream {
       var stream = PlayingStream(
@@ -104,6 +110,7 @@ struct StreamStarts {
     func beginAtQuorum() async throws -> (Manifest, GrantTerms) {
       let readAhead = streams.readAhead(account.userID)
       let grant = try await grants.grant(request, to: client)
+      whenGranted(grant)
       let lifetime = keepAlive == .media ? MediaSigner.Lifetime.metered(userID: account.userID) : .usual
       var manifest = try writer.manifest(of: grant, request, sessionID, for: client, lasting: lifetime)
       if keepAlive == .media { manifest.budget = budget(for: grant, video: manifest.tracks.video) }
@@ -117,6 +124,7 @@ struct StreamStarts {
       guard let outageStarts, keepAlive == .heartbeat else { return try await beginAtQuorum() }
       return try await outageStarts.grace.run(beginAtQuorum) {
         let grant = try await outageStarts.grace.readingLastKnown { try await grants.grant(request, to: client) }
+        whenGranted(grant)
         let manifest = try writer.manifest(of: grant, request, sessionID, for: client)
         let start = OutageStart(
           userID: account.userID, stream: stream(of: grant), country: shelf.country(client.address))

@@ -38,7 +38,10 @@ final class AttemptLog {
 
   func add(_ request: AttemptRow) {
     guard isCurrent(request.attemptID) else { return }
-    guard waiting.count < Self.maxWaitingBytes / Self.maxRowBytes else { return droppedRequests += 1 }
+    guard waiting.count < Self.maxWaitingBytes / Self.maxRowBytes else {
+      droppedRequests += 1
+      return
+    }
     waiting.append(request)
   }
 

@@ -17,7 +17,8 @@ struct AttemptQuery: Sendable {
       RouteField("days", .integer, isRequired: false, "Or by the day, which is quicker: up to \(maxDays)."),
       RouteField("until_ms", .integer, isRequired: false, "A time in the period's last hour or day. Default: now."),
       RouteField(
-        "by", .oneOf(AttemptDimension.allCases.map(\.rawValue)), isRequired: false, "What to group by. Default: video_id."),
+        "by", .oneOf(AttemptDimension.allCases.map(\.rawValue)), isRequired: false,
+        "What to group by. Default: video_id."),
     ] + AttemptDimension.allCases.map { RouteField($0.rawValue, .string, isRequired: false, "Only with this value.") }
 
   let span: AttemptTree.Span

@@ -43,7 +43,8 @@ public struct AttemptFigures: APIObject, Sendable {
     field("video_playback_failure_share", &playbackFailureShare, "Of the plays.")
     field("slow_start_share", &slowStartShare, "Of the plays, those whose first frame took over two seconds.")
     field("rebuffered_share", &rebufferedShare, "Of the plays, those with a stall.")
-    field("rebuffering_ratio", &rebufferingRatio, "Time stalled over time played and stalled, in plays that have ended.")
+    field(
+      "rebuffering_ratio", &rebufferingRatio, "Time stalled over time played and stalled, in plays that have ended.")
     field("video_startup_time_p50_ms", &startupMedian, "Percentiles are within 3%.")
     field("video_startup_time_p95_ms", &startup95)
     field("rebuffer_duration_p50_ms", &rebufferMedian, "A play's time stalled, among the plays with a stall.")

@@ -94,7 +94,8 @@ extension AttemptRow {
       try (row.optional(column) as Int64?).map { min(max(0, $0), Self.maxMilliseconds) }
     }
     guard let kind = Kind(rawValue: try row.optional("kind") ?? "") else { return nil }
-    self.init(attemptID: try row.required("attempt_id"), playbackID: try row.required("playback_session_id"), kind: kind)
+    self.init(
+      attemptID: try row.required("attempt_id"), playbackID: try row.required("playback_session_id"), kind: kind)
     account = try row.optional("account")
     isReporting = try row.optional("is_reporting")
     for dimension in isRequest ? AttemptDimension.allCases : [.source, .error] {

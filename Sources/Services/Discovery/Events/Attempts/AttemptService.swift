@@ -63,7 +63,10 @@ public final class AttemptService: Service, AttemptRecorder {
   }
 
   private func countRecentAccounts(in round: JobRound) async throws {
-    guard round.owns("watch_attempts") else { return recentAccounts = [:] }
+    guard round.owns("watch_attempts") else {
+      recentAccounts = [:]
+      return
+    }
     let now = world.clock.wallMilliseconds
     let since = now - Self.recentMilliseconds
     var sums = AttemptSums()

@@ -136,7 +136,9 @@ struct RegressionSearch {
           sums[cells[index].values[dimension]].bad += Double(observed[index].bad)
           sums[cells[index].values[dimension]].expected += expected[index]
         }
-        let changes = values.indices.map { (sums[$0].bad + Self.priorBad) / (sums[$0].expected + Self.priorBad * factors[$0]) }
+        let changes = values.indices.map {
+          (sums[$0].bad + Self.priorBad) / (sums[$0].expected + Self.priorBad * factors[$0])
+        }
         for index in cells.indices { expected[index] *= changes[cells[index].values[dimension]] }
         for number in values.indices where values[number].dimension == dimension { factors[number] *= changes[number] }
       }
