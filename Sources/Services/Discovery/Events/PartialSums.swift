@@ -1,5 +1,5 @@
-// The sums that each `SumNode` adds up. A row's timestamp grows with the version of its sums, so that a slow or repeated
-// count never replaces a newer one, whatever the nodes' clocks say.
+// The sums that each `SumNode` adds up. A row's timestamp grows with the version of its sums, so that a slow or
+// repeated count never replaces a newer one, whatever the nodes' clocks say.
 
 import Sessions
 import Web
@@ -17,19 +17,17 @@ struct PartialSums {
   }
 
   static let usualPageBytes = 64 << 10
-  static let eventTable = table(
+  static let eventTable = ServiceTable(
     "marquee.event_sums",
     "Partial sums of an hour's events, as a tree. A source is a shard, or a negated node. Its sums may take pages.",
-    days: 8)
+    definition(days: 8))
 
-  /// Its column `events` holds the version.
-  static func table(_ name: String, _ comment: String, days: Int) -> ServiceTable {
-    ServiceTable(
-      name, comment,
-      """
-      (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT, sums BLOB, PRIMARY KEY ((hour, node),
-      source, page)) WITH default_time_to_live = \(days * 86_400)
-      """)
+  /// The column `events` holds the version.
+  static func definition(days: Int) -> String {
+    """
+    (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT, sums BLOB, PRIMARY KEY ((hour, node),
+    source, page)) WITH default_time_to_live = \(days * 86_400)
+    """
   }
 
   var table = eventTable

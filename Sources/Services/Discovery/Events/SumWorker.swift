@@ -7,7 +7,7 @@ import Web
 import World
 
 struct CountedSums {
-  /// Of two sums of a partition, the newer has the greater.
+  /// It is greater for a partition's newer sums.
   let version: Int64
   /// In rows read.
   let work: Int

@@ -21,7 +21,7 @@ struct Attempt: Sendable {
   private var rebufferMilliseconds: Int64 = 0
   private var earlierWatchedMilliseconds: Int64 = 0
 
-  /// Of the latest request.
+  /// The latest request, and what its playback has reported.
   private var request: AttemptRow
   private var hasStopped = false
   private var watchedMilliseconds: Int64?

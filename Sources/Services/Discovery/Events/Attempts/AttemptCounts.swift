@@ -7,16 +7,16 @@ struct AttemptCounts: Equatable, Sendable {
   enum Figure: Int, CaseIterable {
     case started, failedLater, failedToStart, leftBeforeStart, refused, unmeasured, pending
     case retries, slowStarts, rebuffers
-    /// Of the plays whose watch time is known.
+    /// These two count only the plays whose watch time is known.
     case watchedMilliseconds, rebufferMilliseconds
   }
 
   /// The product's requirement for the first frame.
   static let slowStartMilliseconds: Int64 = 2000
 
-  /// Of each play.
+  /// Each play's time to the first frame.
   var startupTimes = Durations()
-  /// Of each play that had a stall.
+  /// Each stalled play's time stalled.
   var rebufferTimes = Durations()
   private var figures = SIMD16<Int64>.zero
 

@@ -86,8 +86,7 @@ final class AttemptLog {
   }
 
   func forget(_ ids: [UUID]) async throws {
-    let text = "DELETE FROM marquee.playback_attempts WHERE hour = ? AND shard = ? AND attempt_id = ?"
-    try await run(text, for: ids) {
+    try await run(AttemptRow.delete, for: ids) {
       _ = try await session.execute($0, timestampMicroseconds: Person.endMicroseconds(world.clock))
     }
   }

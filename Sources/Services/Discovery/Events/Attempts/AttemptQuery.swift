@@ -27,7 +27,7 @@ struct AttemptQuery: Sendable {
   private let grouping: AttemptDimension
   private let filters: [(dimension: AttemptDimension, value: String)]
   private var sums = (previous: AttemptSums(), current: AttemptSums())
-  /// Of each step.
+  /// Each step's sum.
   private var totals: [AttemptCounts]
 
   /// - Parameter isEpisode: a `video_id` that is one filters by episode.

@@ -34,6 +34,7 @@ struct AttemptRow {
     "INSERT INTO marquee.playback_attempts (\(columns.joined(separator: ", ")))"
     + " VALUES (\(columns.map { _ in "?" }.joined(separator: ", "))) USING TIMESTAMP ?"
   static let select = "SELECT * FROM marquee.playback_attempts WHERE hour = ? AND shard = ?"
+  static let delete = "DELETE FROM marquee.playback_attempts WHERE hour = ? AND shard = ? AND attempt_id = ?"
 
   let attemptID: UUID
   let playbackID: UUID

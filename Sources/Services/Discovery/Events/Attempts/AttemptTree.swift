@@ -20,13 +20,13 @@ final class AttemptTree: SumTree {
 
   static let keptDays = 400
   static let tables = [
-    PartialSums.table(
+    ServiceTable(
       "marquee.attempt_sums", "Partial sums of an hour's attempts to play, as in event_sums. events is their version.",
-      days: 8),
-    PartialSums.table(
+      PartialSums.definition(days: 8)),
+    ServiceTable(
       "marquee.attempt_totals",
       "The sums of the attempts to play. node is 0 for an hour, 1 for a day, and 2 for an hour's counts of accounts.",
-      days: keptDays),
+      PartialSums.definition(days: keptDays)),
   ]
   private static let pageRows = 500
 

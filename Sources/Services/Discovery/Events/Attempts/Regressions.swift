@@ -9,7 +9,7 @@ import Glibc
 
 struct Regression: Sendable {
   var conditions: [(dimension: AttemptDimension, value: String)]
-  /// Of this period.
+  /// This period's trials, and the bad ones among them.
   var trials: Int64
   var bad: Int64
   /// How many would be bad at the previous period's rates.
