@@ -134,8 +134,8 @@ def measure(arguments: argparse.Namespace, directory: Path) -> list[Bar]:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--streams", type=int, default=10_000, help="as many as a node of this binary is planned for")
-    parser.add_argument("--last-release-streams", type=int, default=5_000)
+    parser.add_argument("--streams", type=int, default=6_000, help="as many as a node of this binary is planned for")
+    parser.add_argument("--last-release-streams", type=int, default=2_000)
     parser.add_argument("--output", type=Path, help="a folder for the costs files, which `marquee size --costs` takes")
     parser.add_argument("--record", action="store_true", help="make this binary's costs the built-in ones")
     add_options(parser)
