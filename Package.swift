@@ -265,8 +265,9 @@ let modules: [Module] = [
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback",
-    imports: ["AccountRecords", "Base", "Journal", "Media", "Sessions", "Slots", "Titles", "Viewers", "Web", "World"],
-    tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: [
+      "AccountRecords", "Base", "Crypto", "Journal", "Media", "Sessions", "Slots", "Titles", "Viewers", "Web", "World",
+    ], tests: ["Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
     imports: ["Base", "Codec", "Crypto", "HTTP", "KeyServer", "Media", "MediaStore", "Web", "World"],

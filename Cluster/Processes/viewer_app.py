@@ -140,6 +140,9 @@ class ViewerApp:
         wait_until(lambda: api.history(self.profile).viewings, 30, "the history has the title")
         api.remove_from_continue_watching(**self.film)
         api.remove_from_history(**self.film)
+        episode = {"profile_id": self.profile, "video_id": "pilot", "device": DEVICE}
+        wait_until(lambda: api.playback_manifest({**episode, "start": {}}).start, 30, "a manifest has its start")
+        assert api.prepare_episode(episode).start.tracks[0].index.sizes
 
     def download(self) -> None:
         api = self.api

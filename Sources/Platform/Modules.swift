@@ -340,7 +340,8 @@ final class Assembly {
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog,
       version: catalogVersion, streams: streams, journal: journal,
       downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
-      withholdsPlans: host.settings.withholdsPlans, edges: fleet, heldEncode: encoding.heldEncode,
+      withholdsPlans: host.settings.withholdsPlans, edges: fleet, startData: delivery.startData,
+      heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, attempts: events.attempts,
       outageStarts: outageStarts, historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }

@@ -98,7 +98,7 @@ public struct SegmentedManifest {
       #"<BaseURL serviceLocation="\#(Pathway.originID)">\#(fallback.escapedForMarkup)</BaseURL>"#,
       #"<SegmentTemplate timescale="\#(track.index.timescale)" startNumber="1" "#
         + #"initialization="\#(TrackPart.initialization.name)?\#(query)" "#
-        + #"media="$Number$\#(TrackPart.suffix)?\#(query)">"#,
+        + #"media="\#(TrackPart.template)?\#(query)">"#,
       "  <SegmentTimeline>\(track.index.timeline)</SegmentTimeline>", "</SegmentTemplate>",
     ].map { ManifestLine(text: "        \($0)") }
   }

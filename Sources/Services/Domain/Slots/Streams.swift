@@ -24,6 +24,8 @@ public protocol StreamSlots {
   /// Whether a node gave out this lease for the stream, and it has not ended.
   func isCurrent(lease: String, of id: UUID) -> Bool
   func end(_ id: UUID, of userID: UUID) async throws
+  /// Those that hold a slot.
+  func playing(_ userID: UUID) async throws -> [PlayingStream]
 }
 
 /// Loop-bound.

@@ -28,8 +28,12 @@ public final class DeliveryService: Service {
   private let gate: MediaGate
   private let edges: (any EdgeDirectory)?
   let parts: TrackParts
+  private let startReader: StartDataReader
+  public var startData: any StartDataSource { startReader }
   /// Returns nil unless a CDN works now.
-  var cdnManifests: () -> CDNManifests? = { nil }
+  var cdnManifests: () -> CDNManifests? = { nil } {
+    didSet { startReader.cdnManifests = cdnManifests }
+  }
   /// Whether a file is refused to a CDN and to the edges.
   public var isBlocked: (PublishedFile) async throws -> Bool = { _ in false }
 
@@ -54,6 +58,8 @@ public final class DeliveryService: Service {
     let relay = RelayedMedia(store: store, addresses: addresses, clock: world.clock)
     relayed = MediaFiles(source: relay, addresses: addresses)
     parts = TrackParts(source: relay, spawner: world.spawner)
+    startReader = StartDataReader(
+      source: relay, manifests: relayed.manifests, parts: parts, addresses: addresses, world: world)
     (self.store, disk) = (store, world.disk)
     self.addresses = addresses
     (self.world, self.pieces, clock) = (world, pieces, world.clock)
@@ -114,8 +120,11 @@ public final class DeliveryService: Service {
     // PASS/PERMIT/TRACK/PART, where a player falls back from a CDN.
     let segments = request.head.target.segments
     if segments.count == 5, let part = segments.last, TrackPart(name: part) != nil {
-      let grant = try await admit(String(path.dropLast(part.count + 1)))
-      let response = try await parts.serve(part, of: grant.file, request.head, caching: .browserOnly)
+      // The permit of a prepared episode is for the part, and not for its track.
+      let isForPart = (try? addresses.verified(path)) != nil
+      let grant = try await admit(isForPart ? path : String(path.dropLast(part.count + 1)))
+      let track = isForPart ? String(grant.file.dropLast(part.count + 1)) : grant.file
+      let response = try await parts.serve(part, of: track, request.head, caching: .browserOnly)
       return try await gate.charge(response, to: grant, for: request.head)
     }
     let grant = try await admit(path)

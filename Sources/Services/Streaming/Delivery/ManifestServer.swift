@@ -102,6 +102,20 @@ final class ManifestServer {
     return response
   }
 
+  /// An MPD without other hosts, and the files that it names.
+  func mpd(_ file: PublishedFile, _ grant: MediaAddresses.Grant, _ head: RequestHead, hasPermits: Bool) async throws
+    -> (text: String, files: [PublishedFile])
+  {
+    let template = try await template(of: file, Options(grant, head), nil)
+    var values: [String] = []
+    var files: [PublishedFile] = []
+    for blank in template.blanks {
+      values.append(hasPermits ? try await value(of: blank, in: file, grant, head, nil) : "-")
+      if case .permit(let named) = blank { files.append(named) }
+    }
+    return (String(decoding: template.filled(with: values), as: UTF8.self), files)
+  }
+
   private func value(
     of blank: ManifestTemplate.Blank, in manifest: PublishedFile, _ grant: MediaAddresses.Grant, _ head: RequestHead,
     _ rewrite: ManifestRewrite?

@@ -50,7 +50,7 @@ public final class MediaFiles {
 
   private let source: any MediaSource
   private let addresses: MediaAddresses
-  private let manifests: ManifestServer
+  let manifests: ManifestServer
   private var representations = BoundedCache<PublishedFile, Representation>(capacity: 4096)
 
   public init(source: any MediaSource, addresses: MediaAddresses) {

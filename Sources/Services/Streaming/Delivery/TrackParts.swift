@@ -9,8 +9,8 @@ import World
 /// Loop-bound.
 final class TrackParts {
   private static let maxIndexes = 4096
-  /// A track of two hours takes about 40 KiB.
-  private static let maxIndexBytes = 16 << 20
+  /// A track of two hours takes up to 60 KiB.
+  private static let maxIndexBytes = 32 << 20
 
   private let source: any MediaSource
   private let loads: SharedWork<PublishedFile, SegmentIndex>

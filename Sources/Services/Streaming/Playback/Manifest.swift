@@ -25,6 +25,7 @@ struct Manifest: APIObject {
   var chapters: [APIVerbatim<ListedChapter>]?
   var edges: [Edge]?
   var budget: StreamBudget?
+  var start: ManifestStart?
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID)
@@ -49,6 +50,7 @@ struct Manifest: APIObject {
       "edges", &edges,
       "Edge caches at which the same media URLs are valid, the best first. The manifests name them as pathways.")
     field("stream_limits", &budget, "Only for a stream that its media requests keep alive.")
+    field("start", &start, "What the first segments need. Only on request, and only if it can be had quickly.")
   }
 
   /// - Parameter duration: the encode's, in milliseconds.

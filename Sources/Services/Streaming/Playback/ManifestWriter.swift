@@ -11,8 +11,10 @@ final class ManifestWriter {
   private let signer: MediaSigner
   private let origins: MediaOrigins
   private let edgeDirectory: (any EdgeDirectory)?
+  let startData: (any StartDataSource)?
 
-  init(signer: MediaSigner, origins: MediaOrigins, edges: (any EdgeDirectory)?) {
+  init(signer: MediaSigner, origins: MediaOrigins, edges: (any EdgeDirectory)?, startData: (any StartDataSource)?) {
+    self.startData = startData
     self.signer = signer
     self.origins = origins
     edgeDirectory = edges

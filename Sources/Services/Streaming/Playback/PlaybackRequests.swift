@@ -49,6 +49,7 @@ struct StreamRequest: APIObject {
   var keepAlive = KeepAlive.heartbeat
   var isReporting = false
   var attemptID: UUID?
+  var start: StartRequest?
 
   mutating func list(_ field: inout APIFields) {
     manifest.list(&field)
@@ -59,6 +60,7 @@ struct StreamRequest: APIObject {
       "reports_events", &isReporting, "The app sends events, so two minutes without one count as a failed start.",
       presence: .defaulted)
     field("attempt_id", &attemptID, "For a retry: that of the last manifest response or problem.")
+    field("start", &start, "Asks for the response's start, which saves a DASH player two round trips.")
   }
 }
 

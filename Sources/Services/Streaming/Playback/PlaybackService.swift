@@ -35,7 +35,7 @@ public final class PlaybackService: Service {
     titles: any TitleSource, version: CatalogVersion, streams: any StreamSlots, journal: HeartbeatJournal,
     downloads: any DownloadSlots, plays: any PlayCounter,
     rule: ViewingRule, events: any PlayerEventSink, seller: (any PlanSeller)?, withholdsPlans: Bool = false,
-    edges: (any EdgeDirectory)?,
+    edges: (any EdgeDirectory)?, startData: (any StartDataSource)? = nil,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
     recorder: (any PlaybackRecorder)? = nil, attempts: (any AttemptRecorder)? = nil,
     outageStarts: OutageStartService? = nil, historyDays: Int = 0
@@ -47,7 +47,7 @@ public final class PlaybackService: Service {
     let grants = PlaybackGrants(
       session: session, shelf: shelf, titles: facts, bookmarks: Bookmarks(session: session, clock: world.clock),
       positions: episodes, preferences: preferences, seller: seller, withholdsPlans: withholdsPlans, world: world)
-    let writer = ManifestWriter(signer: signer, origins: origins, edges: edges)
+    let writer = ManifestWriter(signer: signer, origins: origins, edges: edges, startData: startData)
     decisions = DecisionLog(session: session, attempts: attempts, world: world)
     starts = StreamStarts(
       grants: grants, writer: writer, decisions: decisions, streams: streams,
@@ -62,12 +62,13 @@ public final class PlaybackService: Service {
       .rules(days: Int64(historyDays))
     let heartbeats = Heartbeats(streams: streams, positions: positions, events: events, world: world)
     let preview = PreviewRoute(session: session, shelf: shelf, signer: signer, origins: origins)
+    let preparation = PreparationRoute(grants: grants, writer: writer, signer: signer, streams: streams)
     let downloading = DownloadRoutes(
       grants: grants, writer: writer, decisions: decisions, downloads: downloads, clock: world.clock)
     let marks = WatchedMarks(session: session, shelf: shelf, positions: positions)
     let groups: [[Route]] = [
       [starts.route], encodes.routes, heartbeats.routes, [decisions.route, preview.route], downloading.routes,
-      history.routes, marks.routes, PreferenceRoutes(store: preferences).routes,
+      history.routes, marks.routes, PreferenceRoutes(store: preferences).routes, [preparation.route],
     ]
     routes = Array(groups.joined())
   }

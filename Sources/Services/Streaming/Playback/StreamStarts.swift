@@ -42,7 +42,7 @@ struct StreamStarts {
     ) { request in
       let stream = try StreamRequest(request: request.json)
       let manifest = try await self.attempt(stream, request)
-      return WebResponse(manifest)
+      return WebResponse(await self.writer.adding(stream.start, to: manifest))
     }.grantingTitle(needsQuorum: outageStarts == nil).startingStream()
   }
 

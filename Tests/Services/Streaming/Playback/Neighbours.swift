@@ -28,6 +28,7 @@ extension StreamSlots {
   func readAhead(_ userID: UUID) -> AccountReadAhead? { nil }
   func isCurrent(lease: String, of id: UUID) -> Bool { false }
   func end(_ id: UUID, of userID: UUID) async throws {}
+  func playing(_ userID: UUID) async throws -> [PlayingStream] { [] }
   func renew(_ id: UUID, of account: Account, lease: String?, isHeartbeat: Bool, whenKnown: () -> Void) async throws
     -> StreamRenewal
   { throw Problem.notFound() }
@@ -64,7 +65,7 @@ extension PlaybackService {
     session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
     downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(),
-    seller: (any PlanSeller)? = nil
+    seller: (any PlanSeller)? = nil, startData: (any StartDataSource)? = nil
   ) {
     let shelf = shelf ?? Shelf(clock: loop.clock)
     let rule = ViewingRule(
@@ -78,7 +79,7 @@ extension PlaybackService {
       streams: streams,
       journal: HeartbeatJournal(session: session, hostID: .blank, world: loop.world) { true },
       downloads: downloads,
-      plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil },
-      featureLevel: { .newest })
+      plays: plays, rule: rule, events: NoEvents(), seller: nil, edges: nil, startData: startData,
+      heldEncode: { _ in nil }, featureLevel: { .newest })
   }
 }

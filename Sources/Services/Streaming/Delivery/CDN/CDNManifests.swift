@@ -50,6 +50,11 @@ final class CDNManifests {
     return manifest.text(tracks: tracks, nodeBase: origin + MediaPath.published("\(pass)/").text)
   }
 
+  /// The URL of a track's segments, for a playback that starts now.
+  func template(for file: PublishedFile) async throws -> String {
+    "\(signer.url(of: .cdn(file.name)))\(TrackPart.template)?\(try await query(for: file))"
+  }
+
   /// Admits a playback that starts now to one track.
   func query(for file: PublishedFile) async throws -> String {
     let seconds = try await parts.index(of: file).seconds
