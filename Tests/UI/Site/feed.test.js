@@ -10,6 +10,8 @@ const TRACK = {type: "video/mp4", init: []}
 /** A SourceBuffer of whole seconds. A segment's "bytes" are the seconds that it covers. */
 class FakeBuffer {
   seconds = new Set()
+  appended = []
+  aborts = 0
 
   constructor(capacity) { this.capacity = capacity }
 
@@ -28,8 +30,11 @@ class FakeBuffer {
     const after = new Set([...this.seconds, ...seconds])
     if (after.size > this.capacity) throw new DOMException("full", "QuotaExceededError")
     this.seconds = after
+    this.appended.push(...seconds)
     setTimeout(() => this.isBroken ? this.onerror() : this.onupdateend())
   }
+
+  abort() { this.aborts++ }
 
   remove(start, end) {
     if (!(0 <= start && start < end)) throw new TypeError("invalid range")
@@ -152,4 +157,63 @@ Deno.test("a segment that the browser rejects is an error", async () => {
   player.buffer.isBroken = true
   await player.play(1)
   assert.equal(player.problem.kind, "decode")
+})
+
+/** A feed whose downloads the test drives. `loads` has `{number, appendEarly, finish}` for each. */
+async function drivenFeed(ready) {
+  const advance = manualClock()
+  const buffer = new FakeBuffer(Infinity)
+  const video = {currentTime: 1}
+  const loads = []
+  const fetch = (number, _, signal, appendEarly) => new Promise((finish, reject) => {
+    loads.push({number, appendEarly, finish})
+    signal.addEventListener("abort", () => reject(signal.reason))
+  })
+  const feed = new Feed(video, buffer, {segments: () => SEGMENTS, fetch, ready})
+  feed.run(new AbortController().signal, () => {})
+  await advance(10)
+  return {feed, buffer, video, loads, advance}
+}
+
+Deno.test("a segment is appended as it arrives, and each byte once although another origin starts again", async () => {
+  const {feed, buffer, loads: [load], advance} = await drivenFeed()
+  for (const arrived of [[0, 1], [0], [0, 1, 2]]) {
+    load.appendEarly(TRACK, arrived)
+    await advance(10)
+  }
+  assert.deepEqual([buffer.appended, feed.held.size], [[0, 1, 2], 0])
+  load.finish({track: TRACK, bytes: [0, 1, 2, 3]})
+  await advance(10)
+  assert.deepEqual([buffer.appended, feed.held.size, buffer.aborts], [[0, 1, 2, 3], 1, 0])
+})
+
+Deno.test("a part of a segment that is given up is removed, and the decoder starts again", async () => {
+  const {buffer, video, loads, advance} = await drivenFeed()
+  loads[0].appendEarly(TRACK, [0, 1])
+  await advance(10)
+  loads[0].finish(null)
+  await advance(10)
+  assert.deepEqual([buffer.aborts, buffer.ranges, loads.map(one => one.number)], [1, [], [0, 0]])
+  assert.ok(video.currentTime > 1)
+})
+
+Deno.test("a seek keeps the download that it needs, and ends any other", async () => {
+  const {feed, video, loads, advance} = await drivenFeed()
+  for (const seconds of [3, 41]) {
+    video.currentTime = seconds
+    feed.followSeek()
+    await advance(10)
+  }
+  assert.deepEqual(loads.map(one => one.number), [0, 10])
+})
+
+Deno.test("a segment is fetched before the keys are set, but not appended", async () => {
+  const keys = Promise.withResolvers()
+  const {buffer, loads, advance} = await drivenFeed(keys.promise)
+  loads[0].finish({track: TRACK, bytes: [0, 1, 2, 3]})
+  await advance(10)
+  assert.deepEqual(buffer.ranges, [])
+  keys.resolve()
+  await advance(10)
+  assert.deepEqual(buffer.ranges, [[0, 4]])
 })

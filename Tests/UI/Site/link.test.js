@@ -88,3 +88,11 @@ Deno.test("a licence request bypasses the edges", async () => {
   const {read, origins} = setUp([healthy], {hasEdge: true})
   assert.deepEqual([await read({range: undefined, body: "challenge"}), origins()], [BYTES, [NODES[0]]])
 })
+
+Deno.test("bytes are passed on as they arrive only if the response announces their length", async () => {
+  const announcing = (bytes, length) => () => new Response(bytes, {headers: {"Content-Length": length}})
+  const passed = []
+  const progress = (_, arrived) => arrived && passed.push([...arrived])
+  await setUp([announcing(new Uint8Array([9, 9]), 100), announcing(BYTES, 4)]).read({progress})
+  assert.deepEqual(passed, [[...BYTES]])
+})

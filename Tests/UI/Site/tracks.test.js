@@ -1,6 +1,6 @@
 import "./browser.js"
 import assert from "node:assert/strict"
-import {readIndex} from "../../../Sources/UI/Site/player/tracks.js"
+import {applyExcerpt, readIndex} from "../../../Sources/UI/Site/player/tracks.js"
 
 const INIT = [1, 2, 3, 4]
 
@@ -49,3 +49,34 @@ for (const [damage, bytes] of Object.entries(DAMAGED)) {
   Deno.test(`an index with ${damage} is refused`, () =>
     assert.rejects(readIndex(trackOf(bytes), serving(bytes)), {kind: "decode"}))
 }
+
+/** The third of four segments, as a manifest's `start` lists it. */
+const EXCERPT = {
+  init: "AQIDBA", timescale: 1000, segment_count: 4, total_ticks: 10_000, total_bytes: 2500,
+  first_number: 3, first_ticks: 6000, first_offset: 1592, durations: [1000], sizes: [300],
+}
+
+Deno.test("an excerpt agrees with the index that later completes it", async () => {
+  const whole = head([[1000, 4000], [500, 2000], [300, 1000], [700, 3000]])
+  const track = trackOf(whole)
+  applyExcerpt(track, EXCERPT)
+  const before = structuredClone(track)
+  assert.deepEqual(before.segments.map(one => [one.start, Boolean(one.range)]), [[0, false], [3, false], [6, true], [7, false]])
+  await readIndex(track, serving(whole))
+  assert.ok(!track.isExcerpt && track.segments.every(one => one.range))
+  const shared = ({init, seconds, kbps, segments}) => [[...init], seconds, kbps, segments[2]]
+  assert.deepEqual(shared(before), shared(track))
+})
+
+Deno.test("an excerpt of all segments needs no index", async () => {
+  const track = trackOf(head())
+  applyExcerpt(track, {...EXCERPT, segment_count: 1, first_number: 1})
+  await readIndex(track, {bytes: () => assert.fail("fetched")})
+  assert.equal(track.segments.length, 1)
+})
+
+Deno.test("a CDN's damaged index is fetched from a node", async () => {
+  const track = {...trackOf(head()), cdnTemplate: "https://cdn/$Number$.mp4"}
+  await readIndex(track, {bytes: (_, {cdnURL}) => Promise.resolve(cdnURL ? head().fill(0) : head())})
+  assert.equal(track.segments.length, 2)
+})

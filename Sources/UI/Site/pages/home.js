@@ -3,10 +3,12 @@ import {card, row} from "../frame/cards.js"
 import {h, icon, iconButton, said} from "../frame/dom.js"
 import {orSay, state} from "../frame/problems.js"
 import {genre, t} from "../frame/texts.js"
+import {warmUp} from "../player/start.js"
 import {billboard, listButton} from "./billboard.js"
 import {titleDetails} from "./title-details.js"
 
 export async function home() {
+  warmUp()
   const {rows, billboard: chosen, next_cursor} = await askFor("GET", "/home")
   const heading = h("h1.unseen", t("Home"))
   if (!rows.length) return [heading, state("film", t("The lights aren’t on yet"), h("p", t("There’s nothing here for this profile so far. Come back soon.")),

@@ -4,6 +4,7 @@ import {h, said} from "../frame/dom.js"
 import {dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {genre, language, nameOf, t} from "../frame/texts.js"
+import {warmUp} from "../player/start.js"
 import {showTrailer} from "../player/trailer.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
 import {downloadButton} from "./download-button.js"
@@ -11,6 +12,7 @@ import {episodeSection} from "./episodes.js"
 import {titleDetails} from "./title-details.js"
 
 export async function title({id, signal}) {
+  warmUp()
   const [found, similar, begun] = await Promise.all([
     titleDetails(id, {season: history.state?.season}),
     askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})),

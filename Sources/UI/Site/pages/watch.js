@@ -13,10 +13,12 @@ import {controls, joinMediaSession} from "../player/controls.js"
 import {Engine} from "../player/engine.js"
 import {statistics} from "../player/menus.js"
 import {NativeEngine, needsNativeHLS} from "../player/native-engine.js"
+import {prepareNextEpisode, takePreparedEpisode} from "../player/next-episode.js"
 import {Playback} from "../player/playback.js"
 import {followPreferences} from "../player/preferences.js"
 import {prompts} from "../player/prompts.js"
 import {continueSitting, endSitting} from "../player/sitting.js"
+import {planStart, rememberMediaOrigin, warmUp} from "../player/start.js"
 import {Subtitles} from "../player/subtitles.js"
 import {Thumbnails} from "../player/thumbnails.js"
 import {firstSound, firstSubtitles} from "../player/track-choice.js"
@@ -28,12 +30,20 @@ const IDLE_MILLISECONDS = 3000
 /** A viewer who moves between the controls by keys gets longer. */
 const FOCUSED_IDLE_MILLISECONDS = 6000
 
+const afterFirstFrame = video => new Promise(resolve =>
+  video.readyState >= video.HAVE_CURRENT_DATA ? resolve() : video.addEventListener("loadeddata", resolve, {once: true}))
+
 export function watch({id, query, signal}) {
+  if (!query.has("download")) warmUp()
   const screen = new Screen(id, query.get("episode") ?? undefined, query.has("download"), signal)
   // Only once: who loads the page again goes on where he is.
   if (query.has("anew")) history.replaceState(history.state, "", location.pathname)
   screen.play(query.has("anew") ? 0 : undefined)
-  signal.addEventListener("abort", () => location.pathname.startsWith("/watch/") || endSitting())
+  signal.addEventListener("abort", () => {
+    if (location.pathname.startsWith("/watch/")) return
+    endSitting()
+    takePreparedEpisode()
+  })
   return screen.element
 }
 
@@ -100,7 +110,8 @@ class Screen {
     this.#castVideo = castVideo
     this.#sitting?.abort()
     const sitting = this.#sitting = new AbortController(), signal = AbortSignal.any([this.signal, sitting.signal]), began = performance.now()
-    const video = castVideo ?? h("video", {playsinline: true})
+    const prepared = takePreparedEpisode(seconds === undefined && !castVideo && !this.isDownload ? this.episode : undefined)
+    const video = castVideo ?? prepared?.video ?? h("video", {playsinline: true})
     let playback
     let engine
     // A browser may pause by itself after an error.
@@ -120,29 +131,57 @@ class Screen {
     }
     this.cover(null)
     addEventListener("pagehide", () => sitting.abort(), {signal})
+    const show = () => {
+      continueSitting(video, signal)
+      fill(this.#stage, video)
+    }
+    const empty = () => {
+      // Emptying the element would disconnect its receiver.
+      if (!castVideo && video === this.#castVideo) return fill(video)
+      video.removeAttribute("src")
+      video.load()
+    }
+    // A browser that wants a click first gets the button.
+    const stopWaiting = () => this.element.classList.remove("waits")
+    const run = () => isPaused ? stopWaiting() : video.play().catch(stopWaiting)
+    // Others read the position from the element when the signal ends.
+    signal.addEventListener("abort", () => queueMicrotask(empty))
+    let opening
+    let playingSince
     try {
+      planStart(seconds, Boolean(castVideo))
+      if (prepared) {
+        engine = new Engine(video, undefined, signal, fail)
+        prepared.handTo(engine)
+        video.addEventListener("playing", () => {
+          playingSince = performance.now()
+          stopWaiting()
+        }, {signal, once: true})
+        show()
+        opening = engine.loadPrepared(prepared).then(() => void run(), fail)
+      }
       playback = await this.#begin(Boolean(castVideo))
-      const {manifest} = playback, isNative = castVideo || !this.isDownload && await needsNativeHLS(manifest)
+      const {manifest, link} = playback, isNative = castVideo || !this.isDownload && await needsNativeHLS(manifest)
+      await opening
       if (signal.aborted) return playback.end()
-      engine = new (isNative ? NativeEngine : Engine)(video, playback.link, signal, fail)
+      engine ??= new (isNative ? NativeEngine : Engine)(video, link, signal, fail)
+      engine.link = link
       this.episode = manifest.episode?.episode_id
       followPreferences(manifest, this.isDownload)
-      continueSitting(video, signal)
-      playback.follow(engine, began)
-      signal.addEventListener("abort", () => {
-        playback.end()
-        // Emptying the element would disconnect its receiver.
-        if (!castVideo && video === this.#castVideo) return fill(video)
-        video.removeAttribute("src")
-        video.load()
-      })
-      fill(this.#stage, video)
+      if (!prepared) show()
+      // A prepared episode may be playing already. Its start is reported now, with the time that it took.
+      playback.follow(engine, playingSince ? began + performance.now() - playingSince : began)
+      if (playingSince) video.dispatchEvent(new Event("playing"))
+      signal.addEventListener("abort", () => playback.end())
       const start = seconds ?? manifest.bookmarks.resume_position_ms / 1000
-      await engine.load(manifest, start, sounds => firstSound(manifest, sounds))
-      // A browser that wants a click first gets the button.
-      const offerButton = () => this.element.classList.remove("waits")
-      if (isPaused) offerButton()
-      else video.play().catch(offerButton)
+      const soundOf = sounds => firstSound(manifest, sounds)
+      if (prepared) {
+        if (start > 0 || this.isDownload || !await engine.connect(manifest, soundOf)) return this.play()
+        prepared.connect(link, manifest)
+      } else {
+        await engine.load(manifest, start, soundOf)
+        run()
+      }
       await this.#furnish(engine, playback)
     } catch (problem) {
       fail(problem)
@@ -152,7 +191,10 @@ class Screen {
   async #furnish(engine, playback) {
     const {video, link, signal} = engine, {episode, next_episode, trick_play: {webvtt}} = playback.manifest
     const next = next_episode && (() => go(watchPath(this.id, next_episode.episode_id, this.isDownload), {replace: true}))
-    const thumbnails = webvtt && link.text(webvtt, signal).then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
+    if (next && !engine.isNative && !this.isDownload) prepareNextEpisode(engine, playback.manifest)
+    rememberMediaOrigin(link)
+    const thumbnails = webvtt && afterFirstFrame(video).then(() => link.text(webvtt, signal))
+      .then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
     const subtitles = new Subtitles(engine), stats = statistics(engine)
     subtitles.show(firstSubtitles(playback.manifest, engine.tracks.subtitles)).catch(() => {})
     const marks = {waiting: ["waits", true], canplay: ["waits", false], pause: ["paused", true], play: ["paused", false]}

@@ -15,12 +15,15 @@ export class Feed {
   #appended = new Map()
   #turn = new AbortController()
   #initialised
+  /** The number of the segment that is being fetched. */
+  #loading
   #dropFrom = Infinity
   #goal = MAX_BUFFER_SECONDS
 
   /**
-   * `supply` has `segments()`, the times of all; and `fetch(number, feed, signal)`, which gives `{track, bytes}`, or null where
-   * it has thought better of it.
+   * `supply` has `segments()`, the times of all; and `fetch(number, feed, signal, appendEarly)`, which gives `{track, bytes}`,
+   * or null where it has thought better of it. Meanwhile it may call `appendEarly(track, bytes)` with all that has
+   * arrived. Nothing is appended before its promise `ready`.
    */
   constructor(video, buffer, supply) { Object.assign(this, {video, buffer, supply}) }
 
@@ -42,6 +45,11 @@ export class Feed {
   restart(seconds = Infinity) {
     this.#dropFrom = Math.min(this.#dropFrom, seconds)
     this.#turn.abort()
+  }
+
+  /** A download that the new position needs first goes on. */
+  followSeek() {
+    if (this.#loading === undefined || this.#loading !== this.missing) this.restart()
   }
 
   /** Until the signal ends it. `filled` is called while it has all that is left. */
@@ -68,21 +76,63 @@ export class Feed {
   }
 
   async #add(number, turn) {
-    const got = await this.supply.fetch(number, this, turn)
-    if (!got || turn.aborted) return
+    let appending = Promise.resolve(this.supply.ready)
+    let arrived
+    let appendedBytes = 0
+    // Pieces that arrive during an append go in together.
+    const append = (track, bytes) => {
+      arrived = bytes
+      appending = appending.then(async () => {
+        if (turn.aborted) return
+        const rest = appendedBytes ? arrived.slice(appendedBytes) : arrived
+        await this.#initialise(track)
+        if (!rest.length) return
+        await this.#append(rest)
+        appendedBytes += rest.length
+      })
+      // It is awaited below.
+      appending.catch(() => {})
+    }
+    this.#loading = number
     try {
-      if (this.#initialised !== got.track) {
-        if (this.#initialised && this.#initialised.type !== got.track.type) this.buffer.changeType?.(got.track.type)
-        await this.#append(got.track.init)
-        this.#initialised = got.track
-      }
-      await this.#append(got.bytes)
+      const got = await this.supply.fetch(number, this, turn, append)
+      if (got) append(got.track, got.bytes)
+      await appending.catch(error => this.#handleAppendError(error))
+      if (!got || appendedBytes < got.bytes.length) return
+      appendedBytes = 0
       this.#appended.set(number, this.#buffered(number))
       this.held.set(number, got.track)
-    } catch (error) {
-      if (error.name !== "QuotaExceededError" || this.secondsAhead < 4) throw new Problem("decode")
-      this.#goal = this.secondsAhead / 2
+    } finally {
+      this.#loading = undefined
+      await appending.catch(() => {})
+      if (appendedBytes && !this.video.error) await this.#discardPart(number)
     }
+  }
+
+  #handleAppendError(error) {
+    if (error instanceof Problem) throw error
+    if (error.name !== "QuotaExceededError" || this.secondsAhead < 4) throw new Problem("decode")
+    this.#goal = this.secondsAhead / 2
+  }
+
+  async #initialise(track) {
+    if (this.#initialised === track) return
+    if (this.#initialised && this.#initialised.type !== track.type) this.buffer.changeType?.(track.type)
+    await this.#append(track.init)
+    this.#initialised = track
+  }
+
+  /** The parser still waits for the rest of the segment, and the next try may take another rendition. */
+  async #discardPart(number) {
+    const {video} = this
+    const {start, seconds} = this.supply.segments()[number] ?? {}
+    this.buffer.abort()
+    // Some parsers forget the initialization segment too.
+    this.#initialised = {type: this.#initialised.type}
+    if (!seconds) return
+    await this.#remove(start, start + seconds - 0.001, one => one === number)
+    // A decoder that was within the segment would wait for the next key frame.
+    if (!video.seeking && this.numberAt(video.currentTime) === number) video.currentTime += 0.001
   }
 
   /** A full buffer gives up what was played, and what a seek has left further on. */

@@ -63,8 +63,9 @@ export class Link {
   }
 
   /**
-   * `range` is `[first, last]`; a `body` is posted; `progress` is told the bytes so far; a `cdnURL` has just these bytes,
-   * and is tried first. Throws a `Problem`, or the signal's reason.
+   * `range` is `[first, last]`; a `body` is posted; a `cdnURL` has just these bytes, and is tried first. `progress` is
+   * told the count of bytes so far, and gets them too if the response announces the right length. Throws a `Problem`,
+   * or the signal's reason.
    */
   async bytes(url, options) {
     const cached = options.cdnURL && await this.#fromCDN(options)
@@ -100,6 +101,7 @@ export class Link {
 async function read(url, {range, length, body, signal, progress}, silence) {
   const request = new AbortController(), pieces = []
   const wanted = range ? range[1] - range[0] + 1 : length ?? Infinity
+  const whole = wanted === Infinity ? null : new Uint8Array(wanted)
   let timer, count = 0
   const heard = () => {
     clearTimeout(timer)
@@ -113,12 +115,14 @@ async function read(url, {range, length, body, signal, progress}, silence) {
       signal: AbortSignal.any([signal, request.signal]),
     })
     if (!answer.ok) throw await Problem.of(answer)
+    const isAsWanted = Number(answer.headers.get("Content-Length")) === wanted
     for (let reader = answer.body.getReader(), piece; (piece = (await reader.read()).value);) {
       heard()
-      pieces.push(piece)
       count += piece.length
       if (count > wanted) break
-      progress?.(count)
+      if (whole) whole.set(piece, count - piece.length)
+      else pieces.push(piece)
+      progress?.(count, isAsWanted ? whole.subarray(0, count) : undefined)
     }
     // A cache has a cut copy, or ignores the range and sends the whole file.
     if (wanted !== Infinity && count !== wanted) {
@@ -128,7 +132,8 @@ async function read(url, {range, length, body, signal, progress}, silence) {
   } finally {
     clearTimeout(timer)
   }
-  const whole = new Uint8Array(count)
-  pieces.reduce((at, piece) => (whole.set(piece, at), at + piece.length), 0)
-  return whole
+  if (whole) return whole
+  const joined = new Uint8Array(count)
+  pieces.reduce((at, piece) => (joined.set(piece, at), at + piece.length), 0)
+  return joined
 }

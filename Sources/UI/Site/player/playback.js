@@ -7,6 +7,7 @@ import {enqueue, flush, hasQueued, isQueued, unqueue} from "../offline/outbox.js
 import {requestWithSchemes} from "./encryption-schemes.js"
 import {keySystems} from "./keys.js"
 import {Link} from "./link.js"
+import {startWish} from "./start.js"
 
 const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
 /** How long a start waits for queued positions to be sent, since they decide where it resumes. */
@@ -47,7 +48,7 @@ export class Playback {
   static async #begin(wish, systems) {
     if (hasQueued()) await Promise.race([flush(), pause(FLUSH_MILLISECONDS)])
     try {
-      const request = drm => tellFor("POST", "/playback/manifest", {...wish, device: {type: "web", ...drm}})
+      const request = drm => tellFor("POST", "/playback/manifest", {...wish, ...startWish(), device: {type: "web", ...drm}})
       return new Playback(await requestWithSchemes(systems ?? ["clearkey"], request))
     } catch (problem) {
       if (problem.kind === "drm" && !systems) return Playback.#begin(wish, await keySystems())

@@ -72,14 +72,21 @@ function track(set, one, url) {
   }
 }
 
+/** The name of a track's file, which is the same in every playback. */
+export const fileOf = ({url}) => new URL(url).pathname.split("/").pop()
+
+/** Whether the device has hardware for this rendition. */
+export async function isEfficient({type, width, height, peak}, drm) {
+  const keySystemConfiguration = drm ? {keySystem: SYSTEMS[drm.type]} : undefined
+  const video = {contentType: type, width, height, bitrate: peak, framerate: 30}
+  const question = {type: "media-source", video, keySystemConfiguration}
+  return (await navigator.mediaCapabilities?.decodingInfo(question).catch(() => null))?.powerEfficient
+}
+
 /** Newer codecs stand later, and need fewer bits; they are taken where the device has hardware for them. */
 async function thriftiest(ladders, drm) {
-  const keySystemConfiguration = drm ? {keySystem: SYSTEMS[drm.type]} : undefined
   for (const ladder of ladders.slice(1).reverse()) {
-    const {type, width, height, peak} = ladder.at(-1)
-    const video = {contentType: type, width, height, bitrate: peak, framerate: 30}
-    const known = await navigator.mediaCapabilities?.decodingInfo({type: "media-source", video, keySystemConfiguration}).catch(() => null)
-    if (known?.powerEfficient) return ladder
+    if (await isEfficient(ladder.at(-1), drm)) return ladder
   }
   return ladders[0]
 }
@@ -107,24 +114,62 @@ function findIndex(bytes, from = 0) {
 
 /** The file up to the end of its index. */
 async function readHead(track, link, signal) {
-  if (track.index) return link.bytes(track.url, {range: [0, track.index[1]], signal})
-  const url = `${track.url}/index.mp4`, bytes = await link.bytes(url, {cdnURL: cdnURL(track, "index"), signal})
-  return findIndex(bytes) ? bytes : link.bytes(url, {signal})
+  const url = track.index ? track.url : `${track.url}/index.mp4`
+  const request = {range: track.index && [0, track.index[1]], signal}
+  const bytes = await link.bytes(url, {...request, cdnURL: cdnURL(track, "index")})
+  return !track.cdnTemplate || findIndex(bytes, track.index?.[0]) ? bytes : link.bytes(url, request)
 }
 
-/** Gives a track its `init`, its `segments` (`{start, seconds, range, bytes}`) and its mean `kbps`. */
+/** Segments that follow each other, from an index's numbers. */
+function listSegments({timescale, first_ticks, first_offset, durations, sizes}) {
+  let ticks = first_ticks
+  let offset = first_offset
+  return sizes.map((bytes, at) => {
+    const segment = {start: ticks / timescale, seconds: durations[at] / timescale, range: [offset, offset + bytes - 1], bytes}
+    ticks += durations[at]
+    offset += bytes
+    return segment
+  })
+}
+
+/**
+ * Gives a track its `init`, its `segments` (`{start, seconds, range, bytes}`), its `seconds` and its mean `kbps`.
+ * It completes a track that has only an excerpt.
+ */
 export async function readIndex(track, link, signal) {
-  if (track.segments) return
+  if (track.segments && !track.isExcerpt) return
   const bytes = await readHead(track, link, signal), start = findIndex(bytes, track.index?.[0])
   if (!start) throw new Problem("decode")
-  const box = new DataView(bytes.buffer, start), scale = box.getUint32(16), segments = []
-  let [ticks, offset] = [Number(box.getBigUint64(20)), bytes.length]
-  for (let at = 40; at < 40 + 12 * box.getUint16(38); at += 12) {
-    const [size, length] = [box.getUint32(at), box.getUint32(at + 4)]
-    if (!size) throw new Problem("decode")
-    segments.push({start: ticks / scale, seconds: length / scale, range: [offset, offset + size - 1], bytes: size})
-    ticks += length
-    offset += size
+  const box = new DataView(bytes.buffer, start)
+  const column = offset => Array.from({length: box.getUint16(38)}, (_, at) => box.getUint32(offset + 12 * at))
+  const sizes = column(40)
+  if (sizes.includes(0)) throw new Problem("decode")
+  const segments = listSegments({
+    timescale: box.getUint32(16), first_ticks: Number(box.getBigUint64(20)), first_offset: bytes.length,
+    durations: column(44), sizes,
+  })
+  const last = segments.at(-1)
+  const seconds = last.start + last.seconds
+  const kbps = (last.range[1] + 1 - bytes.length) / 125 / seconds
+  Object.assign(track, {init: track.init ?? bytes.slice(0, start), segments, seconds, kbps, isExcerpt: false})
+}
+
+/**
+ * Does the same as `readIndex` from a manifest's `start`, which lists only a few segments. The others are estimated,
+ * and have no `range`.
+ */
+export function applyExcerpt(track, index) {
+  const known = listSegments(index)
+  const seconds = index.total_ticks / index.timescale
+  const kbps = index.total_bytes / 125 / seconds
+  const estimated = (count, from, to) => {
+    const each = (to - from) / count
+    return Array.from({length: count}, (_, at) => ({start: from + at * each, seconds: each, bytes: kbps * 125 * each}))
   }
-  Object.assign(track, {init: bytes.slice(0, start), segments, seconds: ticks / scale, kbps: (offset - bytes.length) / 125 / (ticks / scale)})
+  const before = estimated(index.first_number - 1, 0, known[0].start)
+  const knownUntil = known.at(-1).start + known.at(-1).seconds
+  const after = estimated(index.segment_count - before.length - known.length, knownUntil, seconds)
+  const init = Uint8Array.from(atob(index.init.replaceAll("-", "+").replaceAll("_", "/")), one => one.charCodeAt())
+  const segments = [...before, ...known, ...after]
+  Object.assign(track, {init, segments, seconds, kbps, isExcerpt: segments.length > known.length, openingURLs: index.urls})
 }
