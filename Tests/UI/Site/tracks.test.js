@@ -61,7 +61,8 @@ Deno.test("an excerpt agrees with the index that later completes it", async () =
   const track = trackOf(whole)
   applyExcerpt(track, EXCERPT)
   const before = structuredClone(track)
-  assert.deepEqual(before.segments.map(one => [one.start, Boolean(one.range)]), [[0, false], [3, false], [6, true], [7, false]])
+  assert.deepEqual(before.segments.map(one => one.start), [0, 3, 6, 7])
+  assert.deepEqual(before.segments.map(one => Boolean(one.range)), [false, false, true, false])
   await readIndex(track, serving(whole))
   assert.ok(!track.isExcerpt && track.segments.every(one => one.range))
   const shared = ({init, seconds, kbps, segments}) => [[...init], seconds, kbps, segments[2]]
