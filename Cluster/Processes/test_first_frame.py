@@ -25,8 +25,11 @@ window.gate = {isShut: false, held: [], passed: []}
 const plainFetch = fetch
 window.fetch = async (url, options) => {
   const kind = /playback.(manifest|preparation)/.exec(url)?.[1] ?? /\\.(key|mpd|mp4)(\\?|$)/.exec(url)?.[1]
-  const name = kind === "mp4" ? (options.headers?.Range.startsWith("bytes=0-") ? "index" : "segment") : kind
-  if (name && gate.isShut) await new Promise(open => gate.held.push({name, open, signal: options.signal}))
+  const range = options?.headers?.Range
+  let name = kind
+  if (range) name = range.startsWith("bytes=0-") ? "index" : "segment"
+  // Only a prepared episode's segments have no range.
+  if (name && name !== "mp4" && gate.isShut) await new Promise(open => gate.held.push({name, open, signal: options.signal}))
   const response = await plainFetch(url, options)
   gate.passed.push(name)
   return response
@@ -116,7 +119,7 @@ def test_a_start_takes_two_round_trips_a_seek_one_and_the_next_episode_none(dire
         device.run(video("(gate.passed = [], video.currentTime = video.duration - 15, video.play())"))
         device.until("gate.passed.includes('key')")
         # Two segments of each track make up the first four seconds.
-        device.until("gate.passed.slice(gate.passed.indexOf('preparation')).filter(one => one == 'segment').length > 3")
+        device.until("gate.passed.filter(one => one == 'mp4').length > 3")
         after = device.run(RECORDS)
         assert after["streams"] == before["streams"] and "show-2" not in after["data"]
         device.until(video("video.buffered.end(video.buffered.length - 1) > video.duration - 0.5"))
