@@ -45,6 +45,14 @@ import Titles
     #expect(found == [["tv", "2", "DE"]])
   }
 
+  @Test func twoRegressionsOfVeryDifferentSizeAreNotNamedAsOne() {
+    let found = Self.regressions([
+      ("tv", "DE", "1", 1000, 80), ("tv", "GB", "1", 1000, 80), ("phone", "DE", "1", 4050, 1000),
+      ("phone", "GB", "1", 4830, 220),
+    ])
+    #expect(found.count == 2 && found.first == ["phone", "DE"])
+  }
+
   @Test func aShiftToAWorseDeviceAndItsHarmlessNewVersionAreNoRegression() {
     let rows = [("tv", "DE", "2", 6000, 480), ("tv", "GB", "2", 6000, 480), ("phone", "DE", "1", 500, 5)]
     #expect(Self.regressions(rows).isEmpty)

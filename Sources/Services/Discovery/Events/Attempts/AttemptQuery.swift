@@ -29,6 +29,7 @@ struct AttemptQuery: Sendable {
   private var sums = (previous: AttemptSums(), current: AttemptSums())
   /// Each step's sum.
   private var totals: [AttemptCounts]
+  private var timelines: [ChangeTimeline] = []
 
   /// - Parameter isEpisode: a `video_id` that is one filters by episode.
   init(_ query: RequestValue, nowMilliseconds now: Int64, isEpisode: (String) -> Bool) throws(Problem) {
@@ -49,16 +50,41 @@ struct AttemptQuery: Sendable {
     totals = steps.map { _ in AttemptCounts() }
   }
 
+  private static func filter(_ conditions: [(dimension: AttemptDimension, value: String)]) -> (AttemptSlice) -> Bool {
+    let wanted = conditions.map { ($0.dimension.index, $0.value) }
+    return { slice in wanted.allSatisfy { slice.values[$0] == $1 } }
+  }
+
   mutating func add(pages: [[UInt8]], ofStep step: Int) throws(DecodeError) {
-    let wanted = filters.map { ($0.dimension.index, $0.value) }
+    let isWanted = Self.filter(filters)
     func add(to sums: inout AttemptSums) throws(DecodeError) -> AttemptCounts {
       defer { sums.limit(to: 2 * AttemptSums.maxSlices) }
-      return try sums.add(pages: pages) { slice in wanted.allSatisfy { slice.values[$0] == $1 } }
+      return try sums.add(pages: pages, where: isWanted)
     }
     totals[step] = try step < steps.count / 2 ? add(to: &sums.previous) : add(to: &sums.current)
   }
 
-  /// Once all steps have been added. The values' names are still their IDs.
+  /// Once all steps have been added.
+  /// - Returns: the steps that `trace` needs, to tell when each change began.
+  mutating func findChanges() -> Range<Int> {
+    // Every attempt with an error is a bad one, so no share can change.
+    if !filters.contains(where: { $0.dimension == .error }) { timelines = changes(since: sums.previous.total) }
+    return timelines.isEmpty ? 0..<0 : steps.count / 2..<steps.count
+  }
+
+  mutating func trace(pages: [[UInt8]], ofStep step: Int) throws(DecodeError) {
+    let isWanted = Self.filter(filters)
+    let slices = timelines.map { Self.filter($0.change.slice.map { ($0.dimension, $0.value) }) }
+    var changed = AttemptSums()
+    try changed.add(pages: pages) { slice in isWanted(slice) && slices.contains { $0(slice) } }
+    for (index, isInSlice) in slices.enumerated() {
+      var total = AttemptCounts()
+      for (slice, counts) in changed.slices where isInSlice(slice) { total.add(counts) }
+      timelines[index].add(total, ofStep: step - steps.count / 2)
+    }
+  }
+
+  /// Once the changes have been traced. The values' names are still their IDs.
   var report: AttemptReport {
     let half = steps.count / 2
     let previous = sums.previous.total
@@ -73,8 +99,13 @@ struct AttemptQuery: Sendable {
         previous: AttemptFigures(totals[$0]))
     }
     (report.groups, report.groupCount) = groups
-    // Every attempt with an error is a bad one, so no share can change.
-    if !filters.contains(where: { $0.dimension == .error }) { report.changes = changes(since: previous) }
+    for timeline in timelines {
+      var change = timeline.change
+      let worst = timeline.worstSteps(of: half)
+      change.fromMilliseconds = report.fromMilliseconds + Int64(worst.lowerBound) * report.stepMilliseconds
+      change.untilMilliseconds = report.fromMilliseconds + Int64(worst.upperBound) * report.stepMilliseconds
+      report.changes.append(change)
+    }
     return report
   }
 
@@ -99,26 +130,28 @@ struct AttemptQuery: Sendable {
     return (first, ranked.count)
   }
 
-  private func changes(since previous: AttemptCounts) -> [AttemptReport.Change] {
+  private func changes(since previous: AttemptCounts) -> [ChangeTimeline] {
     let search = RegressionSearch(sums.current, previous: sums.previous)
-    func changes(_ metric: AttemptReport.Metric, _ found: [Regression], slow: Int64? = nil) -> [AttemptReport.Change] {
-      found.map {
-        AttemptReport.Change(
-          metric: metric, slice: $0.conditions.map(Self.value), slowerThanMilliseconds: slow, affected: $0.bad,
+    func changes(_ name: AttemptReport.Metric, slow: Int64? = nil, _ metric: @escaping RegressionSearch.Metric)
+      -> [(score: Double, timeline: ChangeTimeline)]
+    {
+      search.regressions(in: metric).map {
+        let change = AttemptReport.Change(
+          metric: name, slice: $0.conditions.map(Self.value), slowerThanMilliseconds: slow, affected: $0.bad,
           base: $0.trials, expected: $0.expected)
+        return ($0.score, ChangeTimeline(change, metric: metric))
       }
     }
-    var all = changes(.startFailures, search.regressions { ($0.measured, $0[.failedToStart]) })
-    all += changes(.exitsBeforeStart, search.regressions { ($0.measured, $0[.leftBeforeStart]) })
-    all += changes(.playbackFailures, search.regressions { ($0.plays, $0[.failedLater]) })
-    all += changes(.rebuffering, search.regressions { ($0.plays, $0.rebufferTimes.count) })
-    let slow = Self.slowPercentiles.compactMap { share -> (limit: Int64?, found: [Regression])? in
-      guard let slower = previous.startupTimes.counter(above: share) else { return nil }
-      return (previous.startupTimes.percentile(share), search.regressions { ($0.plays, slower($0.startupTimes)) })
+    var all = changes(.startFailures) { ($0.measured, $0[.failedToStart]) }
+    all += changes(.exitsBeforeStart) { ($0.measured, $0[.leftBeforeStart]) }
+    all += changes(.playbackFailures) { ($0.plays, $0[.failedLater]) }
+    all += changes(.rebuffering) { ($0.plays, $0.rebufferTimes.count) }
+    let slow = Self.slowPercentiles.compactMap { share in
+      previous.startupTimes.counter(above: share).map { slower in
+        changes(.startupTime, slow: previous.startupTimes.percentile(share)) { ($0.plays, slower($0.startupTimes)) }
+      }
     }
-    if let clearest = slow.max(by: { $0.found.first?.score ?? 0 < $1.found.first?.score ?? 0 }) {
-      all += changes(.startupTime, clearest.found, slow: clearest.limit)
-    }
-    return all.sorted { $0.excess > $1.excess }
+    all += slow.max { ($0.first?.score ?? 0) < ($1.first?.score ?? 0) } ?? []
+    return all.map(\.timeline).sorted { $0.change.excess > $1.change.excess }
   }
 }

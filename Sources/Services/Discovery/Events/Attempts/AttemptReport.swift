@@ -127,6 +127,8 @@ public struct AttemptReport: APIObject, Sendable {
     public var affected: Int64 = 0
     public var base: Int64 = 0
     public var expected = 0.0
+    public var fromMilliseconds: Int64 = 0
+    public var untilMilliseconds: Int64 = 0
 
     public var excess: Double { Double(affected) - expected }
 
@@ -137,6 +139,8 @@ public struct AttemptReport: APIObject, Sendable {
       field("affected", &affected, "Its attempts that failed, were left, were slow or stalled.")
       field("base", &base, "Those that could have.")
       field("expected", &expected, "How many would have, at the previous period's rates.")
+      field("from_ms", &fromMilliseconds, "The hour or day in which it most likely began, within the period.")
+      field("until_ms", &untilMilliseconds, "When it most likely ended; the report's until_ms if it goes on.")
     }
   }
 

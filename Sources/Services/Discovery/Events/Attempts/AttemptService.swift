@@ -128,6 +128,10 @@ public final class AttemptService: Service, AttemptRecorder {
       let pages = try await pages(of: AttemptTree.node(query.span, at: hour))
       if !pages.isEmpty { try await computation.update(on: world.workers) { try $0.add(pages: pages, ofStep: step) } }
     }
+    for step in try await computation.update(on: world.workers, { $0.findChanges() }) {
+      let pages = try await pages(of: AttemptTree.node(query.span, at: query.steps[step]))
+      if !pages.isEmpty { try await computation.update(on: world.workers) { try $0.trace(pages: pages, ofStep: step) } }
+    }
     var report = try await computation.update(on: world.workers) { $0.report }
     report.filters = report.filters.map(named)
     for index in report.groups.indices { report.groups[index].value = named(report.groups[index].value) }

@@ -29,7 +29,7 @@ struct Durations: Equatable, Sendable {
   func percentile(_ share: Double) -> Int64? { bucket(at: share).map(Self.middle) }
 
   /// - Returns: a function that counts the durations in later buckets than this percentile. Nil if there is none.
-  func counter(above share: Double) -> ((Durations) -> Int64)? {
+  func counter(above share: Double) -> (@Sendable (Durations) -> Int64)? {
     guard let limit = bucket(at: share) else { return nil }
     return { $0.buckets.reduce(0) { $1.number > limit ? $0 &+ $1.count : $0 } }
   }

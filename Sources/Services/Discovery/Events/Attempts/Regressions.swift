@@ -3,7 +3,8 @@
 // A model of the previous period, with a factor for each value of each dimension, says how many bad attempts to expect.
 // A slice is compared with its own past relative to that model, so a mere shift between devices or countries is no
 // regression, and a new app version is compared with the devices that it runs on. The score is the log-likelihood ratio
-// of two Poisson rates. A beam search adds one condition at a time, and each condition must pay for itself.
+// of two Poisson rates, and says whether a slice is worse beyond chance. Among those that are, the one is named whose
+// rise best explains the bad attempts. A beam search adds one condition at a time, and each must pay for itself.
 
 import Glibc
 
@@ -19,7 +20,7 @@ struct Regression: Sendable {
 
 struct RegressionSearch {
   /// The trials and the bad ones among them.
-  typealias Metric = (AttemptCounts) -> (trials: Int64, bad: Int64)
+  typealias Metric = @Sendable (AttemptCounts) -> (trials: Int64, bad: Int64)
 
   private struct Cell {
     /// For each dimension, the number of its value.
@@ -57,14 +58,29 @@ struct RegressionSearch {
       func term(_ bad: Double, _ expected: Double) -> Double { bad > 0 ? bad * log(bad / (expected * rate)) : 0 }
       return term(bad, expected) + term(past.bad, past.expected)
     }
+
+    /// The log-likelihood ratio against the model. Unlike the score, it falls steeply when a slice is too wide.
+    var fit: Double { bad > expected ? bad * log(bad / expected) - bad + expected : 0 }
   }
 
   private struct Candidate {
     /// The numbers of its values, in ascending order.
     let values: [Int]
     let tally: Tally
+    let score: Double
+    let fit: Double
 
-    var score: Double { tally.score - RegressionSearch.conditionCost * Double(values.count) }
+    init(values: [Int], tally: Tally) {
+      self.values = values
+      self.tally = tally
+      let cost = RegressionSearch.conditionCost * Double(values.count)
+      score = tally.score - cost
+      fit = tally.fit - cost
+    }
+
+    func isBefore(_ other: Candidate) -> Bool {
+      fit == other.fit ? values.lexicographicallyPrecedes(other.values) : fit > other.fit
+    }
   }
 
   /// With the cost of the conditions, a search through thousands of slices finds one by chance about once in 1,000.
@@ -155,28 +171,25 @@ struct RegressionSearch {
   }
 
   private func best(among indices: [Int], _ tallies: [Tally]) -> Candidate? {
-    var best = Candidate(values: [], tally: indices.reduce(into: Tally()) { $0.add(tallies[$1]) })
-    var beam = [best]
+    var all = [Candidate(values: [], tally: indices.reduce(into: Tally()) { $0.add(tallies[$1]) })]
+    var beam = [(candidate: all[0], cells: indices)]
     for _ in 0..<Self.maxConditions {
-      var narrower: [[Int]: Candidate] = [:]
-      for candidate in beam {
+      var narrower: [[Int]: (candidate: Candidate, parentCells: [Int])] = [:]
+      for (candidate, own) in beam {
         var sums = [Tally](repeating: Tally(), count: values.count)
-        for index in indices where matches(index, candidate.values) {
-          for number in cells[index].values { sums[number].add(tallies[index]) }
-        }
+        for index in own { for number in cells[index].values { sums[number].add(tallies[index]) } }
         // No filter can ask for an unknown value.
         for (number, tally) in sums.enumerated() where tally.score > 0 && !values[number].text.isEmpty {
           guard !candidate.values.contains(number) else { continue }
           let numbers = (candidate.values + [number]).sorted()
-          narrower[numbers] = Candidate(values: numbers, tally: tally)
+          narrower[numbers] = (Candidate(values: numbers, tally: tally), own)
         }
       }
-      let ranked = narrower.values.sorted {
-        $0.score == $1.score ? $0.values.lexicographicallyPrecedes($1.values) : $0.score > $1.score
+      beam = narrower.values.sorted { $0.candidate.isBefore($1.candidate) }.prefix(Self.beamWidth).map { next in
+        (next.candidate, next.parentCells.filter { matches($0, next.candidate.values) })
       }
-      beam = Array(ranked.prefix(Self.beamWidth))
-      if let first = beam.first, first.score > best.score { best = first }
+      all += narrower.values.map(\.candidate)
     }
-    return best.score >= Self.minScore ? best : nil
+    return all.filter { $0.score >= Self.minScore }.min { $0.isBefore($1) }
   }
 }
