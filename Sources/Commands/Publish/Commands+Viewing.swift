@@ -22,13 +22,7 @@ extension Command {
         let chart = try given.send()
         return CommandResult(chart.json, ViewingText.top(chart.value))
       },
-      EventService.getQuality.command(
-        "playback quality", summary: "Shows playback quality as reported by players.",
-        options: [
-          OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device, edge or hour."),
-          OptionRule(name: "--hours", value: "N", help: "How many hours to look back, up to 744 (default: 24)."),
-        ],
-        notes: "The totals are stored in marquee.playback_quality, up to five minutes after the events.", quality),
+      QualityCommand.command,
       Experiments.start.command(
         "the experiment", summary: "Starts an A/B test that shows a home page row to some profiles only.",
         options: [
@@ -53,19 +47,6 @@ extension Command {
       },
     ]
   }
-
-  private static func quality(_ given: OperationArguments<NoContent, APIList<QualityTotals>>) throws -> CommandResult {
-    var given = given
-    let group = given.arguments.text("--by") ?? "title"
-    guard ["title", "region", "device", "edge", "hour"].contains(group) else {
-      throw UsageFailure(message: "--by must be title, region, device, edge or hour, not \(group)")
-    }
-    let hours = try given.arguments.integer("--hours", in: 1...(group == "edge" ? 168 : 744), default: 24)
-    given.call.query["by"] = group == "title" ? "video_id" : group
-    given.call.query["hours"] = "\(hours)"
-    let totals = try given.send()
-    return CommandResult(totals.json, ViewingText.quality(totals.value, by: group))
-  }
 }
 
 private enum ViewingText {
@@ -75,23 +56,6 @@ private enum ViewingText {
     }
     return TextTable.text(
       ["", "plays", "margin", "video_id", "title"], rows, orElse: "no title was watched by three accounts recently")
-  }
-
-  static func quality(_ answer: APIList<QualityTotals>, by group: String) -> String {
-    let rows = answer.items.map { totals in
-      func sum(_ figure: QualitySums.Figure) -> Double { Double(totals.sums[figure]) }
-      let name = totals.name
-      let played = sum(.played)
-      let stood = sum(.rebuffered)
-      return [
-        group == "hour" ? TextTable.time(Int64(name)) : name, TextTable.number(sum(.starts)),
-        TextTable.number(sum(.startup) / sum(.starts)), TextTable.number(played / 60_000, digits: 1),
-        TextTable.number(1000 * sum(.kilobits) / played), TextTable.number(100 * stood / (played + stood), digits: 2),
-        TextTable.number(sum(.switches)), TextTable.number(sum(.errors)),
-      ]
-    }
-    let heads = [group, "starts", "start ms", "minutes", "kbps", "rebuffer %", "switches", "errors"]
-    return TextTable.text(heads, rows, orElse: "no playback events in this period")
   }
 
   static func experiments(_ answer: APIList<ExperimentResult>) -> String {

@@ -14,7 +14,7 @@ extension EventService: Service {
     command: ["top"], answers: [(200, "The titles that at least three accounts have watched, most played first.")])
   public static let getQuality = Operation<NoContent, APIList<QualityTotals>>(
     .get, "/quality", access: .operations, listener: .admin, name: "quality",
-    summary: "Returns playback quality totals from player events.", command: ["quality"],
+    summary: "Returns playback quality totals from player events.",
     query: [
       RouteField("by", .oneOf(Quality.groups + ["edge", "hour"]), option: .omitted),
       RouteField("hours", .integer, "Number of recent hours to include: up to 744, or 168 by edge.", option: .omitted),
