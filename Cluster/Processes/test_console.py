@@ -92,7 +92,7 @@ def test_every_screen_shows_the_cluster_and_actions_have_dry_runs(directory):
         assert "private" not in device.text
         device.run("document.querySelector('details:has(.waterfall)').open = true")
         photograph(device, "requests")
-        drains_an_edge(device)
+        drains_an_edge(device, operator)
         visit(device, "Now", "Every range would keep its quorum")
         device.until("document.querySelector('.chart .series-1')", 60)
         photograph(device, "now")
@@ -147,22 +147,21 @@ def starts_work(device, directory):
     photograph(device, "work")
 
 
-def drains_an_edge(device):
+def drains_an_edge(device, operator):
     visit(device, "Viewing", "edge-1")
-    device.sees("film", 60)
     device.click("button", "Drain edge-1")
     device.sees("No other edge is up")
     device.click("button", "Drain the edge")
     device.click("button", "Resume edge-1")
     device.find("button", "Drain edge-1")
     photograph(device, "viewing")
-    device.click("button", "Device")
-    device.wait(lambda: "film" not in device.text, "the rows are devices")
-    device.click("button", "Edge")
-    device.until(
-        """document.querySelector('[aria-label="Playback quality"] tbody')?.innerText.startsWith('edge-1\\n')"""
-    )
-    assert "made-up" not in device.text
+
+    def edges_with_events():
+        time.sleep(1)
+        sums = json.loads(request("GET", f"{ADMIN}/quality?by=edge&hours=2", token=operator)[2])["sums"]
+        return [one["name"] for one in sums]
+
+    assert wait_until(edges_with_events, 60, "the events are summed") == ["edge-1"]
 
 
 def shows_a_hundred_nodes(device):

@@ -30,7 +30,12 @@ def test_home_goes_on_while_nodes_die(directory):
         # The Kid has more plays, but no video.
         wait_until(lambda: ada.row(2, "top_10") == ada.row(3, "top_10") == ["call"], 40, "the plays are counted")
         wait_until(lambda: marquee("top", "--country", "gb").split()[4:8] == ["1", "4", "0", "kid"], 20, "each play once")
-        wait_until(lambda: marquee("quality", "--by", "region").splitlines()[-1].split()[:3] == ["GB", "7", "800"], 40, "each event once")
+
+        def starts():
+            sums = json.loads(marquee("quality", "--by", "region", "--json"))["sums"]
+            return [(one["name"], one["starts"], one["startup_ms"]) for one in sums]
+
+        wait_until(lambda: starts() == [("GB", 7, 7 * 800)], 40, "each event once")
         expect("new_releases" in marquee("experiment", "list"), "the experiment is not listed")
 
         # Node 3 keeps her page, and is not told.
