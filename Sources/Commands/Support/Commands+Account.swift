@@ -17,7 +17,9 @@ extension Command {
         return CommandResult(account.json, AccountText.of(account.value))
       },
       .remote(
-        ["account", "why"], "Lists an account's playback requests and why any were denied.", positions: ["EMAIL"]
+        ["account", "why"], "Lists an account's playback requests, and why any were denied or failed.",
+        positions: ["EMAIL"],
+        notes: "For a week, a stream's first request also shows what came of that attempt to play."
       ) { arguments in
         let userID = try AccountService.account.call(arguments.words[0]).send("the account", arguments).value.userID
         let decisions = try PlaybackService.listDecisions.call("\(userID)").send("the account", arguments)
@@ -97,8 +99,32 @@ enum AccountText {
     let lines = TextTable.lines(
       decisions.map { decision in
         let time = CQLType.timestamp.text(of: Values.timestamp(milliseconds: decision.atMilliseconds))
-        return [time, decision.videoID, decision.why ?? "plays"]
+        return [time, decision.videoID, result(of: decision)]
       })
     return lines.map { $0 + "\n" }.joined()
+  }
+
+  private static func result(of decision: PlaybackDecision) -> String {
+    guard let attempt = decision.attempt else { return decision.why ?? "plays" }
+    let outcome =
+      switch attempt.outcome {
+      case .started: "played"
+      case .failedToStart: "failed to start"
+      case .leftBeforeStart: "left before the first frame"
+      case .failedLater: "failed after the start"
+      case .refused: "refused"
+      case .pending: "plays, no report yet"
+      case .unmeasured: "plays, not measured"
+      }
+    func labelled(_ label: String, _ text: String) -> String { text.isEmpty ? "" : "\(label) \(text)" }
+    let facts = [
+      labelled("error", attempt.error), labelled("episode", attempt.episodeID), attempt.device, attempt.browser,
+      attempt.system, labelled("app", attempt.appVersion),
+      attempt.startupMilliseconds.map { "started in \($0) ms" } ?? "",
+      attempt.rebuffers > 0
+        ? "\(TextTable.counted(attempt.rebuffers, "stall")) (\(attempt.rebufferMilliseconds) ms)" : "",
+      attempt.retries > 0 ? "retries: \(attempt.retries)" : "",
+    ]
+    return "\(outcome): \(facts.filter { !$0.isEmpty }.joined(separator: ", "))\(decision.why.map { ". " + $0 } ?? "")"
   }
 }

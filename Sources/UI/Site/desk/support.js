@@ -4,8 +4,9 @@
 import {fill, h} from "../frame/dom.js"
 import {field, form} from "../frame/forms.js"
 import {ask, describe, unlessMissing} from "../staff/api.js"
-import {column, hint, status, table, textColumn} from "../staff/parts.js"
+import {column, hint, table} from "../staff/parts.js"
 import {billingPanels} from "./billing.js"
+import {decisionTable} from "./decisions.js"
 import {button, capitalized, moment, page, path, prompt, section} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -31,9 +32,9 @@ export function supportScreen() {
     const refresh = () => show(email).catch(error =>
       // An old list of refunds must not pass for the current one.
       fill(content, h("p.alert", {role: "alert"}, `Find the account again. ${error.message}`)))
-    fill(content, h(".columns", devices(email, account, route, refresh),
-      section("Playback requests", outcome(decisions, decisionTable))),
-    outcome(billing, books => billingPanels(account.user_id, books, refresh)))
+    fill(content, devices(email, account, route, refresh),
+      section("Playback requests", outcome(decisions, decisionTable)),
+      outcome(billing, books => billingPanels(account.user_id, books, refresh)))
   }
 
   const search = form(field("Email address", "email", {type: "email", autofocus: true, autocomplete: "off"}),
@@ -92,9 +93,3 @@ function emailChange(pending, route, refresh) {
     h(".actions", button("Cancel the change", "", () => ask("DELETE", route).then(refresh))),
   ]
 }
-
-/** @param {Json} list */
-const decisionTable = ({decisions}) => table("Recent playback requests", [
-  column("When", decision => moment(decision.at_ms)), column("Title", decision => h("span.clipped", decision.video_id)),
-  textColumn("Result", decision => decision.refusal ? status(decision.why, "bad") : status("Played", "good")),
-], decisions, "None in the last 90 days.")
