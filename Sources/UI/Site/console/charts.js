@@ -5,7 +5,14 @@ import {microseconds, timeOfDay} from "../staff/format.js"
 import {hint} from "../staff/parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
-/** @typedef {{name: string, values: (number | undefined)[]}} Series */
+/** @typedef {{name: string, values: (number | undefined)[], summary?: number}} Series The legend shows its summary,
+ * or else its last value. */
+/**
+ * @typedef {object} ChartOptions
+ * @property {number} [minTop] The least end of the scale.
+ * @property {(time: number) => string} [label]
+ * @property {(index: number) => string | undefined} [link] With it, each point has a tooltip, and may lead to a URL.
+ */
 
 const MAX_ARCS = 2000
 
@@ -15,10 +22,11 @@ function roundedUp(value) {
   return [1, 2, 5, 10].map(step => step * power).find(top => top >= value) ?? value
 }
 
-/** @param {number[]} times Milliseconds since 1970. @param {Series[]} all @param {(value?: number) => string} format */
-export function lineChart(times, all, format) {
+/** @param {number[]} times Milliseconds since 1970. @param {Series[]} all @param {(value?: number) => string} format
+ * @param {ChartOptions} options */
+export function lineChart(times, all, format, {minTop = 1, label = timeOfDay, link} = {}) {
   if (times.length < 2) return hint("The chart starts within a minute of a node’s start.")
-  const top = roundedUp(Math.max(1, ...all.flatMap(series => series.values.map(value => value ?? 0))))
+  const top = roundedUp(Math.max(minTop, ...all.flatMap(series => series.values.map(value => value ?? 0))))
   const first = times[0]
   const last = times[times.length - 1]
   const paths = all.map(({values}, index) => {
@@ -31,11 +39,16 @@ export function lineChart(times, all, format) {
   })
   const picture = drawing(100, {d: "M0 0h100M0 50h100M0 100h100", class: "grid-line"}, ...paths)
   picture.setAttribute("preserveAspectRatio", "none")
+  const points = link && h(".points", times.map((time, at) => {
+    const title = [label(time), ...all.map(({name, values}) => `${name}: ${format(values[at])}`)].join("\n")
+    const href = link(at)
+    return href ? h("a", {href, title, "aria-label": title}) : h("span", {title})
+  }))
   return h(".chart",
-    h("ul.legend", all.map(({name, values}, index) =>
-      h(`li.series-${index}`, h("span", `${name} `, h("b", format(values.at(-1))))))),
-    h(".scale", [top, top / 2, 0].map(value => h("span", format(value)))), picture,
-    h(".times", h("span", timeOfDay(first)), h("span", timeOfDay(last))))
+    h("ul.legend", all.map(({name, values, summary}, index) =>
+      h(`li.series-${index}`, h("span", `${name} `, h("b", format(summary ?? values.at(-1))))))),
+    h(".scale", [top, top / 2, 0].map(value => h("span", format(value)))), h(".plot", picture, points),
+    h(".times", h("span", label(first)), h("span", label(last))))
 }
 
 /** The upper edge of the bucket that has the percentile. @param {Json} histogram @param {number} share */

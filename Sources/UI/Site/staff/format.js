@@ -13,6 +13,10 @@ export const number = orUnknown(value => value.toLocaleString("en", {maximumFrac
 
 export const percent = orUnknown(share => `${number(share * 100)}%`)
 
+/** For a share that may be far below 1%. */
+export const share = orUnknown(value =>
+  value < 0.01 ? `${(value * 100).toLocaleString("en", {maximumSignificantDigits: 2})}%` : percent(value))
+
 export const bytes = orUnknown(count => {
   const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"]
   const power = Math.min(Math.floor(Math.log2(Math.max(count, 1)) / 10), units.length - 1)

@@ -12,6 +12,8 @@ export class Feed {
   value
   /** @type {Refusal | undefined} */
   failure
+  /** @type {import("./api.js").Options} */
+  options = {}
   #wait = new AbortController()
 
   /**
@@ -44,7 +46,8 @@ export class Feed {
 
   async #poll() {
     try {
-      const next = await ask("GET", typeof this.path === "string" ? this.path : this.path(this.value))
+      const path = typeof this.path === "string" ? this.path : this.path(this.value)
+      const next = await ask("GET", path, undefined, this.options)
       this.value = this.merge(next, this.value)
       this.failure = undefined
     } catch (error) {
