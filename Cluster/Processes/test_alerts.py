@@ -116,6 +116,18 @@ def longest_turns(values):
     return {'marquee_event_loop_longest_turn_seconds,clock="wall",window="1m"': values.strip()}
 
 
+def accounts(**groups):
+    """One node reports the counts, and another has zeros."""
+    name = 'marquee_playback_recent_accounts,group="{}",instance="{}"'
+    zeros = {name.format(group, "b"): "0x120" for group in groups}
+    return zeros | {name.format(group, "a"): values for group, values in groups.items()}
+
+
+def all_suffer(count):
+    groups = ("measured", "playing", "failed_to_start", "failed_later", "rebuffered")
+    return accounts(**dict.fromkeys(groups, f"{count}x120"))
+
+
 # Two hours of one node, in promtool's notation, and all the alerts that fire at any time in them.
 TIMELINES = {
     "starts fail": (failing("playbackManifest", "_x100 500+500x20"), ["ViewersFailing"]),
@@ -144,6 +156,18 @@ TIMELINES = {
     "background work is shed": (shedding("background", "0+100x120"), []),
     "the loop stalls every third minute": (longest_turns("2 0 0 " * 40), ["EventLoopLag"]),
     "the loop stalls at the start and once more": (longest_turns("5 5 0x58 5 5 0x57"), []),
+    "videos do not start": (accounts(measured="400x120", failed_to_start="4x100 40x19"), ["StartsFailing"]),
+    "playback breaks off": (accounts(playing="400x120", failed_later="4x100 40x19"), ["PlaybackFailing"]),
+    "playback stalls": (accounts(playing="400x120", rebuffered="30x100 120x19"), ["PlaybackStalling"]),
+    "a large audience has its usual failures": (
+        accounts(measured="9000x120", playing="8500x120", failed_to_start="200x120", rebuffered="900x120"),
+        [],
+    ),
+    "everything fails for the only two accounts": (all_suffer(2), []),
+    "everything fails for the only ten accounts": (
+        all_suffer(10),
+        ["StartsFailing", "PlaybackFailing", "PlaybackStalling"],
+    ),
     "the canary's budget outlasts a restart": (canary("0+3x59 0+3x60"), ["ErrorBudgetSpent"]),
     "downtime spends the canary's budget": (canary("0x120", up="1x59 0x9 1x50"), ["ErrorBudgetSpent", "NodeDown"]),
 }

@@ -87,6 +87,37 @@ groups:
         annotations:
           summary: "Urgent work waits {{ $value | humanizeDuration }} for {{ $labels.queue }} on {{ $labels.instance }}."
           runbook: runbook.md#the-cluster-is-overloaded
+      # These count accounts over 15 to 20 minutes, so that a few accounts cannot raise an alert, however often they try.
+      # One node reports the counts, or for a moment two.
+      - record: marquee:playback_recent_accounts
+        expr: max by (job, group) (marquee_playback_recent_accounts)
+      - alert: MarqueeStartsFailing
+        expr: >-
+          (marquee:playback_recent_accounts{group="failed_to_start"} >= 5)
+          / on (job) marquee:playback_recent_accounts{group="measured"} > 0.05
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A video has failed to start for {{ $value | humanizePercentage }} of the accounts that tried."
+          runbook: runbook.md#playback-fails-or-stalls
+      - alert: MarqueePlaybackFailing
+        expr: >-
+          (marquee:playback_recent_accounts{group="failed_later"} >= 5)
+          / on (job) marquee:playback_recent_accounts{group="playing"} > 0.05
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "An error has ended playback for {{ $value | humanizePercentage }} of the accounts that just began."
+          runbook: runbook.md#playback-fails-or-stalls
+      - alert: MarqueePlaybackStalling
+        expr: >-
+          (marquee:playback_recent_accounts{group="rebuffered"} >= 10)
+          / on (job) marquee:playback_recent_accounts{group="playing"} > 0.2
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "Playback has stalled for {{ $value | humanizePercentage }} of the accounts that just began."
+          runbook: runbook.md#playback-fails-or-stalls
   # A probe runs once a second, and 99.99% should succeed. Each second that its node was down counts as a failure.
   - name: marquee-canary-budget
     interval: 1m
