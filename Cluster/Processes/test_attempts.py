@@ -11,6 +11,8 @@ import generated_attempts as generated
 import harness
 import pytest
 import stored_attempts as stored
+import streaming
+from account_client import ask, sign_up
 from browser import browser
 from cluster import address, wait_until
 from generated_attempts import DAY, HOUR, Audience
@@ -152,3 +154,46 @@ def test_the_screen_leads_from_a_regression_to_its_error_and_its_hours(directory
         assert device.run("document.querySelector('.times').innerText").startswith(yesterday)
         device.click("button", "Time")
         photograph(device, "day")
+
+
+def fail_later(cluster, email):
+    """A new viewer's attempt starts, stalls and fails, in an app whose version is markup."""
+    token = sign_up(1, email)[1]["access_token"]
+    stored.command(cluster, "account", "plan", email, "premium")
+    profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
+    title = {"profile_id": profile, "video_id": streaming.publish_titles()[0]}
+    asked = {**title, "device": {"type": "smart_tv", "app_version": "<b>5.2</b>"}, "reports_events": True}
+    status, manifest = ask(1, "POST", "/playback/manifest", asked, token)
+    assert status == 200, manifest
+    events = [
+        {"kind": "start", "duration_ms": 640},
+        {"kind": "rebuffer", "duration_ms": 1500},
+        {"kind": "error", "error": "DECODE"},
+    ]
+    batch = {
+        **title,
+        "playback_session_id": manifest["playback_session_id"],
+        "device_type": "smart_tv",
+        "events": [{**event, "sequence": number, "at_ms": now()} for number, event in enumerate(events)],
+    }
+    assert ask(1, "POST", "/playback/events", batch, token)[0] == 204
+
+
+def test_support_sees_what_came_of_an_attempt(directory):
+    email = "ada@example.org"
+    with harness.running_cluster(directory) as cluster, browser() as desk:
+        stored.command(cluster, "schema", "apply")
+        cluster.hire("sam", "support", PASSWORD)
+        fail_later(cluster, email)
+        line = "failed after the start: error DECODE, smart_tv, app <b>5.2</b>, started in 640 ms, 1 stall (1500 ms)"
+        wait_until(lambda: line in stored.command(cluster, "account", "why", email), 30, "the attempt is listed")
+        desk.open(f"http://{address(1)}:10000/desk")
+        desk.type("Name", "sam")
+        desk.type("Password", PASSWORD)
+        desk.click("button", "Sign in")
+        desk.type("Email address", email)
+        desk.click("button", "Find the account")
+        for words in ("Failed later", "DECODE", "smart_tv", "<b>5.2</b>", "640 ms", "1 (1.5 s)"):
+            desk.sees(words)
+        SCREENSHOTS.mkdir(parents=True, exist_ok=True)
+        look(desk, "desk-attempts", [(390, 1200), (1280, 900)], is_live=True)
