@@ -84,7 +84,7 @@ def test_the_command_leads_from_a_regression_to_its_episode_and_error(directory)
         planted = audience.planted(attempts, EPISODE)
         stored.write_totals(session, planted, DAY)
         text = quality(cluster, *period, "--video-id", "t0", "--by", "episode")
-        print(text, quality(cluster, *period, "--by", "device"), quality(cluster, *period, "--by", "day"))
+        assert time.strftime("since %Y-%m-%d 00:00", time.gmtime((today - 3 * DAY) / 1000)) in text
         assert "1. episode_id t0-e2 (Silent Tides S1:E2 Part 2)" in text
         report = json.loads(quality(cluster, *period, "--video-id", "t0-e2", "--by", "error", "--json"))
         assert report["groups"][0]["value"] == EPISODE.error and "sums" not in report

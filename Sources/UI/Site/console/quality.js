@@ -77,7 +77,7 @@ function selection(report) {
     hint(`${range} UTC, against the equal period before. `,
       h("a", {href: view.urlWith({until_ms: from - 1})}, "Earlier"),
       view.isPast() && [" · ", h("a", {href: laterURL}, "Later")]),
-    report.filters.length > 0 && h(".filters", report.filters.map(chip)),
+    report.filters.length > 0 && h(".applied", report.filters.map(chip)),
   ]
 }
 
@@ -155,7 +155,7 @@ function figureTables(first, rows) {
   const columns = [
     first,
     ...MEASURES.map(({field, name, format, limit}) => numberColumn(name, ({current, previous}) => [
-      h(limit !== undefined && current[field] > limit ? "b.over" : "span", format(current[field])),
+      h(limit !== undefined && current[field] > limit ? "b.over-limit" : "span", format(current[field])),
       h("small", format(previous[field])),
     ])),
     numberColumn("Time stalled, p50 / p95", ({current}) =>

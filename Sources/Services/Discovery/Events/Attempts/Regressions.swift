@@ -50,7 +50,8 @@ struct RegressionSearch {
       return (previousBad + missing, previousExpected + missing)
     }
 
-    var baseline: Double { expected * past.bad / past.expected }
+    /// Never zero, although a small slice may have had no bad attempt before.
+    var baseline: Double { expected * (past.bad + 1) / (past.expected + 1) }
 
     var score: Double {
       guard expected > 0, bad > RegressionSearch.minRatio * baseline else { return 0 }
