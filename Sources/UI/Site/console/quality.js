@@ -87,8 +87,10 @@ function measureTile({field, name, format, metric, limit}, {current, previous, c
   const notes = [`Before: ${format(previous[field])}`]
   /** @type {import("../staff/parts.js").Tone} */
   let tone = limit === undefined || value === undefined ? "plain" : "good"
-  if (field === "attempts") notes.push(`${number(current.unmeasured)} unmeasured`, `${number(current.refused)} refused`)
-  if (field === "attempts" && current.pending) notes.push(`${number(current.pending)} pending`)
+  if (field === "attempts") {
+    const others = ["unmeasured", "refused", ...current.pending ? ["pending"] : []]
+    notes.unshift(others.map(name => `${number(current[name])} ${name}`).join(", "))
+  }
   if (field === "video_startup_time_p50_ms") notes.unshift("Median")
   if (limit !== undefined && value > limit) {
     tone = "bad"
