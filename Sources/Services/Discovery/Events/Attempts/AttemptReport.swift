@@ -17,7 +17,7 @@ public struct AttemptFigures: APIObject, Sendable {
   public var startFailureShare: Double?
   public var exitShare: Double?
   public var playbackFailureShare: Double?
-  public var slowStartShare: Double?
+  var slowStartShare: Double?
   public var rebufferedShare: Double?
   public var rebufferingRatio: Double?
   public var startupMedian: Int64?
@@ -147,7 +147,7 @@ public struct AttemptReport: APIObject, Sendable {
   public static var blank: Self { Self() }
   public var fromMilliseconds: Int64 = 0
   public var untilMilliseconds: Int64 = 0
-  public var stepMilliseconds: Int64 = 0
+  var stepMilliseconds: Int64 = 0
   public var filters: [Value] = []
   public var current = AttemptFigures()
   public var previous = AttemptFigures()

@@ -19,6 +19,8 @@ public final class AttemptService: Service, AttemptRecorder {
   /// For totals that are being replaced.
   private static let maxReads = 10
   private static let readPause = Duration.milliseconds(100)
+  /// A long period takes longer than a request's usual deadline.
+  private static let reportTime = Duration.seconds(60)
 
   let log: AttemptLog
   private let tree: AttemptTree
@@ -119,7 +121,14 @@ public final class AttemptService: Service, AttemptRecorder {
 
   // MARK: The report
 
-  public var routes: [Route] { [Self.getReport.route { request, _ in try await self.report(request.query) }] }
+  public var routes: [Route] {
+    let route = Self.getReport.route { [self] request, _ in
+      let context = RequestContext(
+        id: RequestContext.current?.id ?? "", deadline: world.clock.now + Self.reportTime, priority: .browsing)
+      return try await context.starting { world.spawner.begin { try await self.report(request.query) } }.result().get()
+    }
+    return [route]
+  }
 
   private func report(_ request: RequestValue) async throws -> AttemptReport {
     let query = try AttemptQuery(request, nowMilliseconds: world.clock.wallMilliseconds) { shelf.series(of: $0) != nil }
