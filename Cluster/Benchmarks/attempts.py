@@ -21,7 +21,7 @@ from cassandra.cluster import Session
 from cluster import Cluster, wait_until
 from generated_attempts import DAY, HOUR, PLANTS, Audience
 
-COST_ROUNDS = 5
+COST_ROUNDS = 3
 
 
 class Bed:
