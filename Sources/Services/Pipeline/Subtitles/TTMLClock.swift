@@ -16,20 +16,28 @@ struct TTMLClock {
 
   /// - Parameter root: the root's attributes, without their prefixes.
   init(_ root: [String: String]) throws(SubtitleFailure) {
-    let factors = (root["frameRateMultiplier"] ?? "1 1").split(separator: " ").compactMap { Double($0) }
-    guard let rate = Int(root["frameRate"] ?? "30"), (1...240).contains(rate), factors.count == 2,
-      (0.99...1.01).contains(factors[0] / factors[1])
+    guard let stated = Self.ratio(root["frameRate"] ?? "30"), (1...240).contains(stated),
+      (0.998...1).contains(stated / stated.rounded()),
+      let multiplier = Self.ratio(root["frameRateMultiplier"] ?? "1"), (0.99...1.01).contains(multiplier)
     else { throw SubtitleFailure("its ttp:frameRate or ttp:frameRateMultiplier is not valid") }
+    let rate = Int(stated.rounded())
     guard root["timeBase"] != "clock", root["dropMode"] != "dropPAL" else {
       throw SubtitleFailure("it counts the time of day or PAL-M timecode; export it with media times")
     }
     // Apple's iTT writes 999/1000 for 1000/1001.
-    timecode = Timecode(
-      frameRate: rate, isFractional: factors[0] < factors[1], dropsFrames: root["dropMode"] == "dropNTSC")
+    let isFractional = multiplier < 1 || stated < Double(rate)
+    timecode = Timecode(frameRate: rate, isFractional: isFractional, dropsFrames: root["dropMode"] == "dropNTSC")
     framesPerSecond = Double(rate) / (timecode.isFractional ? 1.001 : 1)
     ticksPerSecond = root["tickRate"].flatMap(Double.init) ?? (root["frameRate"] == nil ? 1 : framesPerSecond)
     isTimecode = root["timeBase"] == "smpte"
     isRelative = !isTimecode || root["markerMode"] != "discontinuous"
+  }
+
+  /// TTML allows `30` for a rate and `1000 1001` for its multiplier. Tools also write `29.97`, `1:1` and `1000/1001`.
+  private static func ratio(_ text: String) -> Double? {
+    let terms = text.split { $0.isWhitespace || $0 == ":" || $0 == "/" }.map { Double($0) ?? .nan }
+    guard (1...2).contains(terms.count) else { return nil }
+    return terms.dropFirst().reduce(terms[0], /)
   }
 
   /// Reads `01:02:03.5`, `01:02:03:12`, or a number and one of `h`, `m`, `s`, `ms`, `f` and `t`.

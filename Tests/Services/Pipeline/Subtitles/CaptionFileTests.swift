@@ -114,11 +114,24 @@ private func skipped(_ bytes: some Sequence<UInt8>) throws -> String {
     ("", "00:00:01.25", "00:01.250"), ("", "1500ms", "00:01.500"),
     (#"ttp:tickRate="10000000""#, "25000000t", "00:02.500"),
     (#"ttp:frameRate="24" ttp:frameRateMultiplier="1000 1001""#, "01:00:00:12", "01:00:00.501"),
+    (#"ttp:frameRate="24" ttp:frameRateMultiplier="1:1""#, "01:00:00:12", "01:00:00.500"),
+    (#"ttp:frameRate="24.0" ttp:frameRateMultiplier="1""#, "01:00:00:12", "01:00:00.500"),
+    (#"ttp:frameRate="24" ttp:frameRateMultiplier=" 1000/1001 ""#, "01:00:00:12", "01:00:00.501"),
+    (#"ttp:frameRate="23.976""#, "01:00:00:12", "01:00:00.501"),
+    (#"ttp:frameRate="23.98" ttp:frameRateMultiplier="1000:1001""#, "01:00:00:12", "01:00:00.501"),
     (#"ttp:timeBase="smpte" ttp:frameRate="24" ttp:frameRateMultiplier="999 1000""#, "01:00:00:00", "01:00:03.600"),
     (#"ttp:timeBase="smpte" ttp:frameRateMultiplier="1000 1001" ttp:dropMode="dropNTSC""#, "00:10:00:00", "09:59.999"),
   ])
   func times(root: String, time: String, expected: String) throws {
     #expect(try cues(file(#"<p begin="\#(time)" dur="1s">a</p>"#, root: root))[0].hasPrefix(expected + " -->"))
+  }
+
+  @Test(arguments: [
+    ("24", "1:0"), ("24", "2:1"), ("24", "1 x"), ("24", "1 1 1"), ("24", ""), ("24.5", "1"), ("nan", "1"),
+  ])
+  func aRateWithoutAPlainMeaningIsRefused(rate: String, multiplier: String) {
+    let root = #"ttp:frameRate="\#(rate)" ttp:frameRateMultiplier="\#(multiplier)""#
+    #expect(refusal(Array(file(#"<p begin="1s" dur="1s">a</p>"#, root: root))).contains("ttp:frameRate"))
   }
 
   @Test func stylesRegionsAndNestedTimes() throws {
