@@ -34,11 +34,10 @@ extension PublishedTitle {
     let aspect =
       Rational(Int64(largest.width), Int64(largest.height)).map { "\($0.numerator):\($0.denominator)" } ?? "1:1"
     let highestRate = rate(of: videos[ladder[0]])
-    let hasOneRate = ladder.allSatisfy { rate(of: videos[$0]) == highestRate }
     var lines = [
       #"    <AdaptationSet id="\#(id)" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" "#
         + #"subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="\#(largest.width)" maxHeight="\#(largest.height)" "#
-        + #"\#(hasOneRate ? "frameRate" : "maxFrameRate")="\#(highestRate)" par="\#(aspect)">"#
+        + #"maxFrameRate="\#(highestRate)" par="\#(aspect)">"#
     ]
     lines += keySignals.dashDescriptors
     // A player that cannot show them leaves the set alone (ITU-T H.273 has the numbers).

@@ -15,6 +15,7 @@ public struct ManifestCut {
   public static func cut(_ text: String, maxLines: Int?, for device: DeviceCapabilities = DeviceCapabilities())
     -> String
   {
+    let text = withoutRepeatedFrameRate(text)
     guard maxLines != nil || device != DeviceCapabilities() else { return text }
     let cut = ManifestCut(maxLines: maxLines ?? .max, device: device)
     var lines = ManifestLine.all(in: text)
@@ -24,6 +25,16 @@ public struct ManifestCut {
       for name in ["SUPPLEMENTAL-CODECS", "scte214:supplementalCodecs", "scte214:supplementalProfiles"] {
         lines[index].remove(name)
       }
+    }
+    return lines.text
+  }
+
+  /// An adaptation set must not repeat an attribute of its representations, but did in titles from before 0.6.0.
+  private static func withoutRepeatedFrameRate(_ text: String) -> String {
+    guard text.hasPrefix("<?xml") else { return text }
+    var lines = ManifestLine.all(in: text)
+    for index in lines.indices where lines[index].starts(with: "<AdaptationSet ") {
+      lines[index].text.replace(" frameRate=", with: " maxFrameRate=")
     }
     return lines.text
   }

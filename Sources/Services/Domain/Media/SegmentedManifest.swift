@@ -79,9 +79,11 @@ public struct SegmentedManifest {
       output.replaceSubrange(
         element.lowerBound - 1..<element.upperBound, with: Self.template(track, fallback: fallback))
     }
+    // The live profile requires a template for every representation, and subtitles are single files.
+    let profile = lines.contains { $0["contentType"] == "text" } ? "full" : "isoff-live"
     for index in output.indices {
       if output[index].starts(with: "<MPD ") {
-        output[index].set("profiles", to: "urn:mpeg:dash:profile:isoff-live:2011")
+        output[index].set("profiles", to: "urn:mpeg:dash:profile:\(profile):2011")
       } else if output[index].starts(with: "<AdaptationSet ") {
         output[index].remove("subsegmentStartsWithSAP")
         output[index].text.replace(" subsegmentAlignment=", with: " segmentAlignment=")

@@ -67,6 +67,11 @@ import Testing
     #expect(text.contains("#EXT-X-BYTERANGE:\(last.keyFrameBytes)@\(last.typeBytes)\nhttps://cdn/a/2.mp4?"))
   }
 
+  @Test mutating func anMPDWithSubtitleFilesDoesNotClaimTheLiveProfile() throws {
+    title.subtitles = [PublishedSubtitles(name: "de.vtt", track: try #require(SubtitleTrack(name: "de")))]
+    #expect(try rewritten(title.dashManifest).contains(#"profiles="urn:mpeg:dash:profile:full:2011""#))
+  }
+
   @Test func anMPDHasATemplateAndTheNodesAsSecondLocation() throws {
     let text = try rewritten(title.dashManifest)
     #expect(!text.contains("SegmentBase") && !text.contains("subsegment") && text.contains("isoff-live"))
