@@ -138,6 +138,13 @@ func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
     #expect(decimal(23_976, unit: 1000) == "23.976")
   }
 
+  @Test func anOlderMPDIsServedWithoutItsRepeatedFrameRate() throws {
+    let mpd = try publishedTitle().dashManifest
+    let older = mpd.replacing(" maxFrameRate=", with: " frameRate=")
+    #expect(older != mpd && ManifestCut.cut(older, maxLines: nil) == mpd)
+    #expect(ManifestCut.cut(older, maxLines: 480) == ManifestCut.cut(mpd, maxLines: 480))
+  }
+
   @Test func theMPD() throws {
     let title = try publishedTitle()
     let expected = """
@@ -147,7 +154,7 @@ func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
       type="static" mediaPresentationDuration="PT2.520000S" minBufferTime="PT2.000000S">
         <Period id="0" start="PT0S" duration="PT2.520000S">
           <AdaptationSet id="0" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" \
-      subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="1280" maxHeight="720" frameRate="24" par="16:9">
+      subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="1280" maxHeight="720" maxFrameRate="24" par="16:9">
             <Representation id="v0" bandwidth="35376" codecs="avc1.64001f" width="1280" height="720" \
       frameRate="24" sar="1:1">
               <BaseURL>video0.mp4</BaseURL>
