@@ -343,3 +343,20 @@ def test_a_dry_run_shows_the_tracks_and_the_cost_without_a_cluster(directory):
     for refused, words in {directory / "words.srt": "cannot be encoded", "s3://films/a.mov": "on this machine"}.items():
         done = dry_run(refused)
         assert done.returncode != 0 and words in done.stderr, done.stderr
+
+
+def test_a_dry_run_finds_a_variable_frame_rate_or_says_that_it_may_not(directory):
+    def dry_run(source, *words):
+        return subprocess.check_output(
+            [MARQUEE, "encode", source, "--video-id", "film", "--dry-run", *words], text=True
+        )
+
+    # A screen recording: half a second of movement in every four seconds.
+    bursts = directory / "screen.mp4"
+    ffmpeg("-f", "lavfi", "-i", "testsrc2=s=160x90:r=60:d=8.5,select='lt(mod(t,4),0.5)'", "-fps_mode", "vfr", bursts)
+    found = json.loads(dry_run(bursts, "--json"))
+    assert (found["frames"], found["is_decoded"]) == (510, True)
+    assert "too low" not in dry_run(bursts)
+    long = directory / "slides.mp4"
+    ffmpeg("-f", "lavfi", "-i", "testsrc2=s=160x90:r=1:d=700", "-preset", "ultrafast", long)
+    assert "too low for a variable frame rate" in dry_run(long)

@@ -1,5 +1,5 @@
-// `marquee encode --dry-run`: how a source is understood, and what its encode would cost. It reads only the container's
-// header and the first frames, with this machine's ffprobe, and needs no cluster.
+// `marquee encode --dry-run`: how a source is understood, and what its encode would cost. It uses this machine's tools,
+// and needs no cluster. Of a large source it reads only the container's header and the first frames.
 
 import Base
 import CLI
@@ -19,7 +19,13 @@ struct EncodeDryRun {
     let output: String
   }
 
+  /// A source within these limits is decoded, as the encode would do, since only its frames tell a variable rate.
+  private static let maxDecodedBytes: Int64 = 32 << 20
+  private static let maxDecodedMicroseconds: Int64 = 600_000_000
+  private static let maxOutputBytes = 64 << 20
+
   private let plan: EncodePlan
+  private let isDecoded: Bool
   private let estimate: EncodeEstimate
 
   init(input: String, recipe: Recipe) throws {
@@ -29,7 +35,12 @@ struct EncodeDryRun {
     let path = Files.absolute(input)
     guard try Files.isFolder(path) || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
     do {
-      guard let survey = Survey(expectedOf: try Self.probe(path, recipe)) else {
+      let source = try Self.probe(path, recipe)
+      let expected = Survey(expectedOf: source)
+      let isShort = (expected?.listedMicroseconds ?? 0) <= Self.maxDecodedMicroseconds
+      let decoded = isShort ? try Self.decode(path, source) : nil
+      isDecoded = decoded != nil
+      guard let survey = decoded ?? expected else {
         throw CommandFailure("\(path) does not state its length or frame rate, so only an encode can tell its cost")
       }
       plan = try EncodePlan(survey, recipe)
@@ -41,8 +52,24 @@ struct EncodeDryRun {
     estimate = EncodeEstimate(plan)
   }
 
+  private static var tools: MediaTools {
+    MediaTools(ffmpegPath: ToolLocator.path("", "ffmpeg"), ffprobePath: ToolLocator.path("", "ffprobe"))
+  }
+
+  /// Nil if the source is too large, or does not decode without a fault.
+  private static func decode(_ path: String, _ source: SourceInfo) throws -> Survey? {
+    var survey = Survey(source)
+    guard !source.isPackage, source.sizeBytes <= maxDecodedBytes, Files.exists(tools.ffmpegPath),
+      let command = survey.command(tools, input: path, withVideo: true)
+    else { return nil }
+    let outcome = try RealLoop.run { try await $0.processes.run(command, maxOutputBytes: maxOutputBytes) }
+    let isWhole = outcome.output.utf8.count < maxOutputBytes / 2
+    guard outcome.status == .exited(code: 0), outcome.error.isEmpty, isWhole else { return nil }
+    for line in outcome.output.split(separator: "\n") { survey.take(line: String(line)) }
+    return source.audio.indices.allSatisfy(survey.hasHeard) ? survey : nil
+  }
+
   private static func probe(_ path: String, _ recipe: Recipe) throws -> SourceInfo {
-    let tools = MediaTools(ffmpegPath: "", ffprobePath: ToolLocator.path("", "ffprobe"))
     guard Files.exists(tools.ffprobePath) else {
       throw CommandFailure("--dry-run needs ffprobe on this machine. Run marquee tools install")
     }
@@ -73,6 +100,7 @@ struct EncodeDryRun {
   var result: CommandResult {
     let json = JSON.object([
       "duration_ms": .integer(length / 1000), "frames": .integer(Int64(plan.expectedFrames)),
+      "is_decoded": .bool(isDecoded),
       "tracks": .array(
         tracks.map {
           .object([
@@ -126,6 +154,14 @@ struct EncodeDryRun {
       + TextTable.lines([
         ["CPU", "about \(cpu) of one 2 GHz core"], ["scratch", scratch],
         ["output", "up to about \(byteSizeText(estimate.outputBytes)) for each replica"],
-      ]) + ["Nothing was uploaded. Only the encode looks for pulldown, damage and the files beside it."]
+      ]) + caveats
+  }
+
+  private var caveats: [String] {
+    guard !isDecoded else { return ["Nothing was uploaded. Only the encode looks for the files beside it."] }
+    return [
+      "These may be too low for a variable frame rate, which the encode raises to as much as 60 fps.",
+      "Nothing was uploaded. Only the encode looks for pulldown, damage and the files beside it.",
+    ]
   }
 }
