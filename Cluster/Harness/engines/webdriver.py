@@ -46,7 +46,7 @@ class WebDriverBrowser(Browser, ABC):
         return subprocess.check_output(command, input=self.capture_png())
 
     def with_roles(self, expression: str) -> Any:
-        while not (answer := self.run(WITH_ROLES.replace("EXPRESSION", expression))):
+        while (answer := self.run(WITH_ROLES.replace("EXPRESSION", expression))) is None:
             self.run(f"(() => {{ {(TOOLS / 'axe.js').read_text()}\n}})()")
         return answer.get("value")
 
