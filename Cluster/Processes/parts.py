@@ -14,7 +14,7 @@ FILES = {
         per_shot playready quick_first sandbox sources studio_video tracks convert hls_rules ladder_choices
     """,
     "web": """
-        attempts billing_pages closing_tab controls subtitles
+        attempts billing_pages closing_tab controls stalls subtitles
         branding browser_support console desk devices downloads edge_failover edge_fleet edge_loops edges engine_drivers
         long_outages native_players pages players proxy proxy_outages proxy_pages proxy_rules sick_nodes site
         preferences storefront television cue_times device_limits cdn cdn_players cdn_signatures first_frame

@@ -29,6 +29,7 @@ FAIRPLAY = """({unlockFairPlay}) => new Promise(async (resolve, reject) => {
   const session = {
     generateRequest: async (type, data) => session.onmessage({message: `SPC of ${type} ${data}`}),
     update: reply => resolve([...steps, reply]),
+    closed: new Promise(() => {}),
   }
   const keys = {setServerCertificate: reply => steps.push(reply), createSession: () => session}
   navigator.requestMediaKeySystemAccess = name => steps.push(name) && {createMediaKeys: () => keys}

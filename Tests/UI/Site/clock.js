@@ -1,4 +1,4 @@
-// A manual clock in place of setTimeout and performance.now.
+// A manual clock in place of setTimeout, setInterval and performance.now.
 import {setImmediate} from "node:timers"
 
 const settle = () => new Promise(resolve => setImmediate(resolve))
@@ -12,6 +12,14 @@ export function manualClock() {
   globalThis.setTimeout = (act, delay) => {
     const timer = {act, at: now + Math.max(1, delay || 0)}
     timers.add(timer)
+    return timer
+  }
+  globalThis.clearInterval = timer => timers.delete(timer)
+  globalThis.setInterval = (act, delay) => {
+    const timer = setTimeout(() => {
+      timers.add(Object.assign(timer, {at: now + delay}))
+      act()
+    }, delay)
     return timer
   }
   return async milliseconds => {

@@ -3,6 +3,7 @@
 import {fill, h} from "../frame/dom.js"
 import {Engine} from "../player/engine.js"
 import {Link} from "../player/link.js"
+import {watchProgress} from "../player/watchdog.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -50,6 +51,7 @@ export class Preview {
     const link = new Link({...encoding, other_origins: []}, () => Promise.reject(new Error("its URLs have expired")))
     /** @type {any} */
     const engine = new Engine(this.video, link, signal, fail)
+    watchProgress(engine, fail)
     await engine.load(encoding, 0, (/** @type {Json[]} */ sounds) => {
       // The renditions are known by now, and nothing has been fetched yet.
       engine.fixed = engine.tracks.rungs.length - 1

@@ -6,31 +6,42 @@ import {renew, renewSoon, session} from "./session.js"
 import {t} from "./texts.js"
 
 const MAX_TRIES = 4
+/** During a rolling upgrade, a node of the last release refuses these. A request is then repeated without them. */
+const NEW_FIELDS = ["attempt_id", "reports_events", "start", "watched_ms"]
 let place = 0
 
 export const apiNode = () => nodes[place]
 
 const unavailable = () => new Problem("unavailable", {status: 503})
+const isRefusedAsNew = ({status, pointer}, body) =>
+  status === 400 && NEW_FIELDS.some(name => pointer === `/${name}` && body?.[name] !== undefined)
+const withoutNewFields = body =>
+  Object.fromEntries(Object.entries(body).filter(([name]) => !NEW_FIELDS.includes(name)))
 
 /**
  * The answer's JSON; throws a `Problem`. What is sent may come twice, so what must not happen twice has a `key`.
  * With `needsQuorum`, an answer that may be out of date counts as a 503.
  * With `takesOldToken`, the token is refreshed only once it is refused.
+ * `amend` is given the last try's problem, if any, and returns more fields for the next try's body.
  */
-export async function ask(method, path, body, {key, needsQuorum, takesOldToken} = {}) {
+export async function ask(method, path, body, {key, needsQuorum, takesOldToken, amend} = {}) {
   if (session.token && !takesOldToken) renewSoon()
-  for (let tries = 1, isRenewed = false; ; tries++) {
+  for (let tries = 1, isRenewed = false, lastProblem; ; tries++) {
     const [origin, token] = [apiNode(), session.token]
     const headers = {...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
+    if (amend) body = {...body, ...amend(lastProblem)}
     try {
       const {value, isStale} = await send(origin, method, path, {body, headers, seconds: 3 + 2 * tries})
       if (isStale && needsQuorum) throw unavailable()
       if (isStale) notice(t("Some of this may be a little out of date. It will catch up by itself."), {isGentle: true})
       return value
     } catch (problem) {
+      lastProblem = problem
       if (problem.status === 401 && !isRenewed) {
         isRenewed = true
         if (token === session.token) await renew()
+      } else if (isRefusedAsNew(problem, body)) {
+        return ask(method, path, withoutNewFields(body), {key, needsQuorum, takesOldToken})
       } else if (problem.isPassing && tries < MAX_TRIES) {
         if (origin === apiNode()) place = (place + 1) % nodes.length
         // Another node is tried at once, unless that would spread an overload.

@@ -7,6 +7,9 @@ import {notice} from "./notice.js"
 import {backOff} from "./retry.js"
 import {date, t} from "./texts.js"
 
+const FIRST_RETRY_MILLISECONDS = 2000
+const MAX_RETRY_MILLISECONDS = 60_000
+
 const here = () => encodeURIComponent(location.pathname + location.search)
 const home = () => ({label: t("Back to Home"), href: "/"})
 const signIn = () => ({label: t("Sign in"), href: `/sign-in?next=${here()}`})
@@ -89,6 +92,11 @@ const WORDS = [
   ["expired-token invalid-grant", () => t("This code has expired.")],
   ["access-denied", () => t("The sign-in was declined on the other device.")],
   ["drm", () => t("This browser can’t get a licence for this title. Try another browser, or try again.")],
+  ["key-lost key-expired key-error key-missing",
+    () => t("This browser has lost its licence for this title. Try again, or restart the browser.")],
+  ["output-restricted",
+    () => t("This title’s copy protection doesn’t allow this screen. Try another screen or cable.")],
+  ["stalled", () => t("Playback has got stuck. We can pick up where you were.")],
   ["encryption-scheme",
     () => t("This browser doesn’t support this title’s copy protection. Try Chrome or Firefox on a computer."), home],
   ["format device", () => t("This browser can’t play this title. Try a newer one."), home],
@@ -134,12 +142,21 @@ export function failure(problem, retry) {
   return shown
 }
 
+/** Automatic retries that were made although the service had been in reach all along, as when only media is blocked. */
+let blindRetries = {count: 0, at: -Infinity}
+
 /** What a browser says of being online is not to be trusted. */
 async function whenBack(shown, retry) {
-  await pause(2000)
+  const count = performance.now() - blindRetries.at < 2 * MAX_RETRY_MILLISECONDS ? blindRetries.count : 0
+  const due = performance.now() + Math.min(FIRST_RETRY_MILLISECONDS * 4 ** count, MAX_RETRY_MILLISECONDS)
+  let wasDown = false
+  await pause(FIRST_RETRY_MILLISECONDS)
   for (let failures = 1; shown.isConnected; await backOff(failures++)) {
     const isUp = await fetch(`${apiNode()}/health`, {signal: AbortSignal.timeout(4000)}).then(answer => answer.ok, () => false)
-    if (isUp && shown.isConnected) return retry()
+    if (!isUp) wasDown = true
+    if (!isUp || !shown.isConnected || (!wasDown && count > 0 && performance.now() < due)) continue
+    blindRetries = {count: wasDown ? 0 : count + 1, at: performance.now()}
+    return retry()
   }
 }
 

@@ -119,6 +119,9 @@ export function back(otherwise) {
   else go(otherwise, {replace: true})
 }
 
+/** Another value after each navigation. */
+export const currentVisit = () => visit
+
 export async function reload() {
   visit?.abort()
   shownDepth = historyDepth()

@@ -12,7 +12,8 @@ const MAX_REQUESTS = 500
 /** @returns {[string, Queued][]} */
 const waiting = () => kept.get("outbox") ?? []
 
-export const hasQueued = () => waiting().length > 0
+/** @param {(name: string) => boolean} matches */
+export const hasQueued = (matches = () => true) => waiting().some(([name]) => matches(name))
 
 /** @param {string} name */
 export const isQueued = name => waiting().some(([other]) => other === name)
@@ -25,7 +26,7 @@ export function enqueue(name, request) {
   kept.set("outbox", [...waiting().filter(([other]) => other !== name), [name, request]].slice(-MAX_REQUESTS))
 }
 
-/** Never fails. What does not get through stays queued. Pages on plain HTTP have no locks, and queue only positions. */
+/** Never fails. What does not get through stays queued. Pages on plain HTTP have no locks, and no downloads. */
 export const flush = () => navigator.locks?.request("outbox", sendAll) ?? sendAll()
 
 async function sendAll() {

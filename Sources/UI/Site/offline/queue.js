@@ -15,7 +15,8 @@ import {transfer} from "./transfer.js"
 
 /** @typedef {import("./storage.js").Download} Download */
 
-export const canDownload = Boolean(Source) && "serviceWorker" in navigator && !isTelevision
+export const canDownload =
+  Boolean(Source && navigator.serviceWorker && navigator.locks && window.indexedDB) && !isTelevision
 /**
  * Why downloads have stopped, by key. It is not stored, because the cause may be a full disk.
  * @type {Map<string, Problem>}

@@ -36,7 +36,9 @@ let database
 export const usesDownloads = () => kept.get("uses downloads") === true
 
 /** Otherwise the browser may evict downloads. Call it on a click, because some browsers ask the viewer. */
-export const requestPersistence = () => navigator.storage.persist().catch(() => {})
+export const requestPersistence = () => navigator.storage?.persist?.().catch(() => {})
+
+export const isPersisted = async () => await navigator.storage?.persisted?.().catch(() => false) ?? false
 
 /** @typedef {{key: string, profile: string}} Evicted */
 

@@ -4,6 +4,7 @@ import {every, pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
 import {profileID, session} from "../frame/session.js"
 import {isWatched} from "../player/playback.js"
+import {watchProgress} from "../player/watchdog.js"
 import {checkExpiry, isExpired, positionName, renew} from "./licences.js"
 import {enqueue, flush} from "./outbox.js"
 import {ownDownloads} from "./queue.js"
@@ -11,7 +12,7 @@ import {pieceName, readPiece, update, usesDownloads} from "./storage.js"
 import {OfflineViewing} from "./viewing.js"
 
 /** @typedef {import("./storage.js").Download} Download */
-/** @typedef {{video: HTMLVideoElement, signal: AbortSignal, fail: (problem: Problem) => void}} Engine */
+/** @typedef {import("../player/watchdog.js").Engine & {fail: (problem: Problem) => void}} Engine */
 
 const SAVE_MILLISECONDS = 10_000
 /** How long a start waits for the server's position and verdict. */
@@ -70,7 +71,9 @@ export class StoredPlayback {
   }
 
   /** @param {Engine} engine */
-  follow({video, signal, fail}) {
+  follow(engine) {
+    const {video, signal, fail} = engine
+    watchProgress(engine, fail)
     this.#viewing.follow(video, signal)
     const save = () => this.#save(video)
     const send = () => {

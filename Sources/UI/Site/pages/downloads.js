@@ -12,7 +12,7 @@ import {isExpired} from "../offline/licences.js"
 import {
   canDownload, failures, fullName, ownDownloads, pauseDownload, removeDownload, startDownload, wantedBy,
 } from "../offline/queue.js"
-import {changes, readPiece} from "../offline/storage.js"
+import {changes, isPersisted, readPiece} from "../offline/storage.js"
 import {button, forGrownUps, line, part} from "./account.js"
 import {percentOf} from "./download-button.js"
 import {evictedSection} from "./downloads-evicted.js"
@@ -33,7 +33,7 @@ export async function downloads({signal}) {
       h("a.button.primary", {href: "/browse?available=true"}, t("Find something to watch")))
     : state("download", t("This browser can’t keep downloads."))
   const warning = h("p.facts", t("Your browser may delete downloads if space runs low or you stay away for a week."))
-  const isPersistent = canDownload && await navigator.storage.persisted().catch(() => false)
+  const isPersistent = canDownload && await isPersisted()
   /** @type {Map<string, Row>} */
   const rows = new Map()
   const draw = async () => {

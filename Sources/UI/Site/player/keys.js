@@ -1,20 +1,30 @@
 // Gets an encrypted title's key into the browser (Encrypted Media Extensions).
+import {pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
+import {KeySession, refused} from "./key-session.js"
 
 export const SYSTEMS = {
   clearkey: "org.w3.clearkey", widevine: "com.widevine.alpha", playready: "com.microsoft.playready.recommendation", fairplay: "com.apple.fps",
 }
 const H264 = 'video/mp4; codecs="avc1.64001f"'
+/** A browser may wait for ever for its user, or for the download of a key system. */
+const MAX_PROBE_MILLISECONDS = 20_000
 
+/** Chromium plays H.264 at level 1b, which tiny titles have, but finds no key system for it. */
+const withoutLevel1b = type => type.replace(/(avc[13]\.\w{4})09/, "$10b")
 const access = async (name, {video, audio, scheme}) => navigator.requestMediaKeySystemAccess(SYSTEMS[name], [{
   ...name === "fairplay" && {initDataTypes: ["skd"]},
-  videoCapabilities: video ? [{contentType: video, encryptionScheme: scheme}] : [],
+  videoCapabilities: video ? [{contentType: withoutLevel1b(video), encryptionScheme: scheme}] : [],
   audioCapabilities: audio ? [{contentType: audio}] : [],
 }])
 /** FairPlay is used only with native HLS. */
 const usualTypes = name => ({video: name === "fairplay" ? "application/vnd.apple.mpegurl" : H264})
-const supports = (name, types = usualTypes(name)) => access(name, types).then(() => true, () => false)
-const refused = error => error instanceof Problem ? error : new Problem("drm")
+
+function supports(name, types = usualTypes(name)) {
+  const probe = new AbortController()
+  const silence = pause(MAX_PROBE_MILLISECONDS, probe.signal).then(() => false)
+  return Promise.race([access(name, types).then(() => true, () => false), silence]).finally(() => probe.abort())
+}
 
 export const hasClearKey = () => supports("clearkey")
 /** A browser that does not know the question answers yes. */
@@ -40,8 +50,10 @@ export async function unlock(video, drm, {rungs, sounds, protection}, link, sign
   try {
     const keys = await (await access(drm.type, {video: rungs.at(-1).type, audio: sounds[0]?.type})).createMediaKeys()
     await video.setMediaKeys(keys)
-    const session = openSession(keys, drm, link, signal, fail)
-    await session.generateRequest(...drm.type === "clearkey" ? ["keyids", clearKeyRequest(protection.keyID)] : ["cenc", Uint8Array.from(protection.boxes, one => one.charCodeAt())])
+    const initData = drm.type === "clearkey"
+      ? {type: "keyids", data: clearKeyRequest(protection.keyID)}
+      : {type: "cenc", data: Uint8Array.from(protection.boxes, one => one.charCodeAt())}
+    await openSession({video, link, signal, fail}, drm, initData)
   } catch (error) {
     throw refused(error)
   }
@@ -59,19 +71,15 @@ export async function unlockFairPlay(video, drm, link, signal, fail) {
   } catch (error) {
     throw refused(error)
   }
-  video.addEventListener("encrypted", ({initDataType, initData}) =>
-    openSession(video.mediaKeys, drm, link, signal, fail).generateRequest(initDataType, initData).catch(error => fail(refused(error))), {signal})
+  video.addEventListener("encrypted", ({initDataType: type, initData: data}) =>
+    openSession({video, link, signal, fail}, drm, {type, data}).catch(error => fail(refused(error))), {signal})
 }
 
-function openSession(keys, drm, link, signal, fail) {
-  const session = keys.createSession()
-  signal.addEventListener("abort", () => session.close().catch(() => {}))
-  const exchange = async message => {
-    const body = drm.type === "playready" ? playReadyChallenge(message) : message
-    await session.update(await link.bytes(drm.license_url, {body, signal}))
-  }
-  session.onmessage = ({message}) => exchange(message).catch(error => fail(refused(error)))
-  return session
+function openSession(engine, drm, initData) {
+  const {link, signal} = engine
+  const challenge = message => drm.type === "playready" ? playReadyChallenge(message) : message
+  const exchange = message => link.bytes(drm.license_url, {body: challenge(message), signal})
+  return new KeySession(engine, initData, exchange).open()
 }
 
 /** Edge wraps the challenge in XML, as Base64; other devices send it bare. The node adds the SOAP headers. */

@@ -32,6 +32,8 @@ export class NativeEngine {
   /** @type {{kbps: number, height: number}[]} */
   #renditions = []
   #hasFallback = false
+  /** Where the source is to start, once it has loaded. */
+  #startSeconds = 0
 
   /**
    * @param {HTMLVideoElement} video
@@ -51,10 +53,12 @@ export class NativeEngine {
     const {video, link, signal} = this
     if (drm?.type === "fairplay") await unlockFairPlay(video, drm, link, signal, this.fail)
     signal.throwIfAborted()
+    this.#startSeconds = seconds
     video.addEventListener("loadedmetadata", () => {
-      if (seconds > 0 && seconds < video.duration - 1) video.currentTime = seconds
+      if (this.#startSeconds > 0 && this.#startSeconds < video.duration - 1) video.currentTime = this.#startSeconds
+      this.#startSeconds = 0
       this.#listSounds(soundOf)
-    }, {signal, once: true})
+    }, {signal})
     this.#audioTracks?.addEventListener("addtrack", () => this.#listSounds(soundOf), {signal})
     // An iPhone may load nothing before a tap, so the controls get their facts from the MPD.
     const outlined = this.#readOutline(manifests.dash)
@@ -70,6 +74,15 @@ export class NativeEngine {
     await outlined
     this.#renditions = available_tracks.video.map((/** @type {{bitrate: number, resolution: string}} */ one) =>
       ({kbps: one.bitrate, height: parseInt(one.resolution.replace(/.*x/, ""))}))
+  }
+
+  /** Makes the browser's player start afresh, where it is. */
+  reload() {
+    const {video} = this
+    if (video.paused) return
+    this.#startSeconds ||= video.currentTime
+    video.load()
+    video.play().catch(() => {})
   }
 
   /** @param {string} url */

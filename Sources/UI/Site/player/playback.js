@@ -1,15 +1,20 @@
-// One playback, as the service knows it: its place among the plan's streams, where it is, and how well it goes.
+// One playback, as the service knows it: its stream slot, its heartbeats and its position.
 import {ask, tellFor} from "../frame/api.js"
 import {every, keptInTab, pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
+import {currentVisit} from "../frame/router.js"
 import {hasOldToken, isCurrentViewer, profileID} from "../frame/session.js"
 import {enqueue, flush, hasQueued, isQueued, unqueue} from "../offline/outbox.js"
+import {Attempt} from "./attempt.js"
 import {requestWithSchemes} from "./encryption-schemes.js"
+import {PlaybackEvents, isEventBatch} from "./events.js"
 import {keySystems} from "./keys.js"
 import {Link} from "./link.js"
 import {startWish} from "./start.js"
+import {watchProgress} from "./watchdog.js"
 
-const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
+const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3
+const REFUSALS = [402, 403, 409]
 /** How long a start waits for queued positions to be sent, since they decide where it resumes. */
 const FLUSH_MILLISECONDS = 1500
 /** The video may end this much before the length that its MPD states. */
@@ -26,8 +31,9 @@ export function clockSkew({playback_session_id}) {
 }
 
 export class Playback {
-  #events = []
-  #sequence = 0
+  #events
+  /** The kind of problem with which a heartbeat was refused. */
+  #refusal
   #lease
   #beats = 0
   /** How far the node's clock is ahead of this device's, milliseconds. */
@@ -41,31 +47,41 @@ export class Playback {
 
   /** One after the other: a device has one stream, and a request that came late would take the newer one's. */
   static begin(video_id, episode_id, isRemote) {
-    const begin = () => Playback.#begin({video_id, episode_id, keep_alive: isRemote ? "media" : undefined})
+    const attempt = Attempt.of(currentVisit(), video_id, episode_id)
+    const begin = () => Playback.#begin({video_id, episode_id, keep_alive: isRemote ? "media" : undefined}, attempt)
     return Playback.#latest = Promise.resolve(Playback.#latest).then(begin, begin)
   }
 
-  static async #begin(wish, systems) {
-    if (hasQueued()) await Promise.race([flush(), pause(FLUSH_MILLISECONDS)])
+  static async #begin(wish, attempt, systems) {
+    if (hasQueued(name => !isEventBatch(name))) await Promise.race([flush(), pause(FLUSH_MILLISECONDS)])
     try {
-      const request = drm => tellFor("POST", "/playback/manifest", {...wish, ...startWish(), device: {type: "web", ...drm}})
-      return new Playback(await requestWithSchemes(systems ?? ["clearkey"], request))
+      const amend = problem => {
+        if (problem) attempt.learn(problem)
+        return {reports_events: true, attempt_id: attempt.id}
+      }
+      const request = drm =>
+        tellFor("POST", "/playback/manifest", {...wish, ...startWish(), device: {type: "web", ...drm}}, {amend})
+      const manifest = await requestWithSchemes(systems ?? ["clearkey"], request)
+      attempt.learn(manifest)
+      return new Playback(manifest, attempt)
     } catch (problem) {
-      if (problem.kind === "drm" && !systems) return Playback.#begin(wish, await keySystems())
-      const resumed = problem.status >= 500 && !wish.keep_alive && await Playback.#resume(wish)
+      attempt.learn(problem)
+      if (problem.kind === "drm" && !systems) return Playback.#begin(wish, attempt, await keySystems())
+      const resumed = problem.status >= 500 && !wish.keep_alive && await Playback.#resume(wish, attempt)
       if (resumed) return resumed
       throw problem
     }
   }
 
   /** No stream starts or ends during an outage, so this tab's last one may still be renewed. */
-  static #resume({video_id, episode_id}) {
+  static #resume({video_id, episode_id}, attempt) {
     const last = keptInTab.get("stream")
     if (last?.profile !== profileID() || last.manifest.video_id !== video_id) return null
     if (episode_id && episode_id !== last.manifest.episode?.episode_id) return null
-    const playback = new Playback(last.manifest)
+    attempt.learn({...last.manifest, attempt_id: attempt.id ?? last.manifest.attempt_id})
+    const playback = new Playback(last.manifest, attempt)
     playback.#skew = last.skew
-    playback.#sequence = last.sequence
+    playback.#events.totals = {sequence: last.sequence, watchedSeconds: last.watchedSeconds ?? 0}
     playback.#lease = last.lease
     return playback.#renew().then(() => playback, () => null)
   }
@@ -73,96 +89,89 @@ export class Playback {
   #remember(position) {
     if (position?.completed || this.manifest.stream_limits || !isCurrentViewer()) return keptInTab.remove("stream")
     const manifest = {...this.manifest, ...position && {bookmarks: {resume_position_ms: position.position_ms}}}
-    const state = {profile: this.#profile, skew: this.#skew, sequence: this.#sequence, lease: this.#lease}
+    const state = {profile: this.#profile, skew: this.#skew, lease: this.#lease, ...this.#events.totals}
     keptInTab.set("stream", {manifest, ...state})
   }
 
-  constructor(manifest) {
+  constructor(manifest, attempt) {
     this.manifest = manifest
     this.stream = `/streams/${manifest.playback_session_id}`
     this.link = new Link(manifest, () => this.#renew())
     this.#skew = clockSkew(manifest)
+    this.#events = new PlaybackEvents(this, attempt)
   }
 
-  get #now() { return Date.now() + this.#skew }
+  /** By the node's clock. */
+  get now() { return Date.now() + this.#skew }
 
   /** `more` is the position and events, if there are any. */
   async #renew(more) {
-    const answer = await tellFor("PUT", "/playback/heartbeat", {...this.#names, lease: this.#lease, ...more}, {takesOldToken: true})
-    this.#lease = answer.lease
-    if (!this.manifest.stream_limits) this.link.pass = answer.media_pass
-    if (answer.is_plan_larger) throw new Problem("plan-changed", {status: 409})
-    return answer
+    try {
+      const body = {...this.#names, lease: this.#lease, ...more}
+      const answer = await tellFor("PUT", "/playback/heartbeat", body, {takesOldToken: true})
+      this.#lease = answer.lease
+      if (!this.manifest.stream_limits) this.link.pass = answer.media_pass
+      if (answer.is_plan_larger) throw new Problem("plan-changed", {status: 409})
+      return answer
+    } catch (problem) {
+      if (REFUSALS.includes(problem.status)) this.#refusal = problem.kind
+      throw problem
+    }
   }
 
   async #beat(engine) {
-    const batch = ++this.#beats % BEATS_PER_EVENTS ? null : this.#takeEvents()
+    const isDue = ++this.#beats % BEATS_PER_EVENTS === 0 || this.#events.isUrgent
+    const batch = isDue ? this.#events.take() : null
     const position = engine.video.paused ? null : this.#position(engine)
     const renewal = this.#renew({...position, ...batch})
     if (position) this.#queueUnlessSaved(position, renewal)
     try {
       const {events_problem} = await renewal
-      if (events_problem?.status >= 429) this.#putBack(batch)
+      if (events_problem?.status >= 429) this.#events.putBack(batch)
     } catch (problem) {
-      if (problem.isPassing) this.#putBack(batch)
+      if (problem.isPassing) this.#events.putBack(batch)
       // What does not get through is no reason to stop a film; that the stream is ended is one.
-      if ([402, 403, 409].includes(problem.status)) engine.fail(problem)
+      if (REFUSALS.includes(problem.status)) engine.fail(problem)
     }
   }
 
-  end() { ask("DELETE", this.stream).then(() => keptInTab.remove("stream"), () => {}) }
+  end() {
+    this.#events.stop()
+    ask("DELETE", this.stream).then(() => keptInTab.remove("stream"), () => {})
+  }
 
   /** Until the signal ends it, which is before the element is emptied. `began` is when the viewer asked, by `performance.now()`. */
   follow(engine, began) {
-    const {video, signal} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
+    const {video, signal} = engine, on = (type, act) => video.addEventListener(type, act, {signal})
     every(HEARTBEAT_SECONDS * 1000, signal, () => this.#beat(engine))
     this.link.steer(signal)
     on("pause", () => this.#report(engine))
     on("seeked", () => video.paused && this.#report(engine))
-    on("playing", () => this.note("start", {duration_ms: Math.round(performance.now() - began)}), {once: true})
-    this.#watchQuality(engine, on)
+    this.#events.follow(engine, began)
+    watchProgress(engine, problem => {
+      this.#events.fail(problem.code)
+      engine.fail(problem)
+    })
     signal.addEventListener("abort", () => {
-      this.note("stop")
       const position = this.#position(engine)
-      const batch = this.#takeEvents()
+      const batch = this.#events.stop()
       // A closing page cannot wait for a new token, which the other requests need.
       if (hasOldToken() && this.#lease) this.#renew({...position, ...batch, is_last: true}).catch(() => {})
       this.#report(engine)
-      this.#tell(batch)
       this.#remember(position)
     })
   }
 
-  #watchQuality(engine, on) {
-    const {video} = engine
-    let stalledAt, shown, before
-    this.played = {seconds: 0, kilobits: 0}
-    on("waiting", () => stalledAt = video.played.length && !video.seeking && performance.now())
-    on("playing", () => {
-      if (stalledAt) this.note("rebuffer", {duration_ms: Math.min(Math.round(performance.now() - stalledAt), 3_600_000)})
-      stalledAt = null
-    })
-    on("seeking", () => before = null)
-    on("timeupdate", () => {
-      const [now, seconds] = [engine.shown, Math.max(0, video.currentTime - (before ?? video.currentTime))]
-      before = video.currentTime
-      if (!now) return
-      if (shown && now !== shown) this.note("switch", {bitrate: Math.round(now.kbps)})
-      shown = now
-      this.played.seconds += seconds
-      this.played.kilobits += seconds * now.kbps
-    })
-  }
-
-  note(kind, more) {
-    if (this.#events.length < MAX_EVENTS) this.#events.push({sequence: this.#sequence++, kind, at_ms: this.#now, ...more})
+  /** The screen tells of the error that ends this playback. A refusal is no failure. */
+  note(kind, {error}) {
+    if (kind === "error" && error !== this.#refusal) this.#events.fail(error)
   }
 
   get #names() { return {video_id: this.manifest.video_id, playback_session_id: this.manifest.playback_session_id} }
 
   #position({video, seconds}) {
     if (!video.played.length) return null
-    if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.#now}
+    if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.now}
     return {
       episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
       completed: isWatched(this.manifest, video.currentTime, seconds), reported_at_ms: this.#place.since,
@@ -185,22 +194,5 @@ export class Playback {
     if (isQueued(name)) queue()
     if (await request.then(answer => answer.position_problem?.status >= 429, problem => problem.isPassing)) queue()
     else if (body === this.#lastReported && isQueued(name)) unqueue(name)
-  }
-
-  #takeEvents() {
-    const {seconds, kilobits} = this.played
-    this.played = {seconds: 0, kilobits: 0}
-    if (seconds) this.note("heartbeat", {duration_ms: Math.round(seconds * 1000), bitrate: Math.round(kilobits / seconds)})
-    const edge = this.link.edges.find(({origin}) => origin === this.link.origins[0])?.id
-    return this.#events.length ? {device_type: "web", edge, events: this.#events.splice(0)} : null
-  }
-
-  #putBack(batch) {
-    if (batch) this.#events = [...batch.events, ...this.#events].slice(-MAX_EVENTS)
-  }
-
-  #tell(batch) {
-    const video_id = this.manifest.episode?.episode_id ?? this.manifest.video_id
-    if (batch) tellFor("POST", "/playback/events", {...this.#names, video_id, ...batch}).catch(() => {})
   }
 }

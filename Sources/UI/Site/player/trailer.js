@@ -7,6 +7,7 @@ import {beginFallback} from "./codec-fallback.js"
 import {Engine} from "./engine.js"
 import {Link} from "./link.js"
 import {needsNativeHLS} from "./native-engine.js"
+import {watchProgress} from "./watchdog.js"
 
 /** @typedef {{manifests: {dash: string, hls: string}}} Trailer */
 
@@ -34,6 +35,7 @@ async function play(trailer, video, signal, fail) {
   if (signal.aborted) return
   if (isNative) {
     video.src = trailer.manifests.hls
+    watchProgress({video, signal, isNative}, fail)
     return
   }
   const link = new Link({...trailer, other_origins: []}, () => Promise.reject(new Error("The URLs have expired.")))
@@ -43,6 +45,7 @@ async function play(trailer, video, signal, fail) {
     if (!signal.aborted) beginFallback(engine, problem)
     fail()
   })
+  watchProgress(engine, engine.fail)
   await engine.load(trailer, 0, (/** @type {{language: string, isDefault: boolean}[]} */ sounds) =>
     sounds.find(sound => sound.language === language) ?? sounds.find(sound => sound.isDefault) ?? sounds[0])
   for (const track of engine.tracks.subtitles) {
