@@ -78,7 +78,7 @@ export class Playback {
     const last = keptInTab.get("stream")
     if (last?.profile !== profileID() || last.manifest.video_id !== video_id) return null
     if (episode_id && episode_id !== last.manifest.episode?.episode_id) return null
-    attempt.learn({...last.manifest, attempt_id: attempt.id ?? last.manifest.attempt_id})
+    attempt.learn(last.manifest)
     const playback = new Playback(last.manifest, attempt)
     playback.#skew = last.skew
     playback.#events.totals = {sequence: last.sequence, watchedSeconds: last.watchedSeconds ?? 0}
