@@ -68,6 +68,7 @@ def loses_its_key(device):
     assert device.run(f"[{ERRORS}, seen.faults]") == [[], []]
 
 
+@pytest.mark.slow
 def test_a_lost_key_session_is_replaced(directory):
     with film(directory, protection="cenc"), browser() as device:
         loses_its_key(device)
