@@ -114,6 +114,7 @@ class Screen {
     const video = castVideo ?? prepared?.video ?? h("video", {playsinline: true})
     let playback
     let engine
+    let error
     // A browser may pause by itself after an error.
     for (const type of ["play", "pause"]) {
       video.addEventListener(type, () => { if (!video.error) isPaused = video.paused }, {signal})
@@ -123,7 +124,8 @@ class Screen {
       const at = video.played.length || video.currentTime ? video.currentTime : seconds
       // Another plan has other pictures, and other limits.
       if (problem.kind === "plan-changed") return this.play(at)
-      playback?.note("error", {error: problem.kind ?? "script"})
+      error = problem.kind ?? "script"
+      playback?.note("error", {error})
       // A download has only one rendition, but the next download will be H.264.
       if (beginFallback(engine, problem) && !this.isDownload) return this.play(at, castVideo, {isPaused})
       sitting.abort()
@@ -162,7 +164,8 @@ class Screen {
       }
       playback = await this.#begin(Boolean(castVideo))
       const {manifest, link} = playback, isNative = castVideo || !this.isDownload && await needsNativeHLS(manifest)
-      await opening
+      // A prepared episode may fail before it has a manifest.
+      if (error) playback.note("error", {error})
       if (signal.aborted) return playback.end()
       engine ??= new (isNative ? NativeEngine : Engine)(video, link, signal, fail)
       engine.link = link
@@ -176,6 +179,8 @@ class Screen {
       const start = seconds ?? manifest.bookmarks.resume_position_ms / 1000
       const soundOf = sounds => firstSound(manifest, sounds)
       if (prepared) {
+        await opening
+        if (signal.aborted) return
         if (start > 0 || this.isDownload || !await engine.connect(manifest, soundOf)) return this.play()
         prepared.connect(link, manifest)
       } else {
