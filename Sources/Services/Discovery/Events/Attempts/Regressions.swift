@@ -103,9 +103,15 @@ struct RegressionSearch {
 
   init(_ current: AttemptSums, previous: AttemptSums) {
     var numbers = [[String: Int]](repeating: [:], count: Self.dimensions.count)
-    // In order, so that ties and rounding come out the same on every node.
     for (sums, isCurrent) in [(current, true), (previous, false)] {
-      for (slice, counts) in sums.slices.sorted(by: { $0.key < $1.key }) {
+      // More attempts bring more errors, which must not make more cells.
+      var merged = AttemptSums()
+      for (var slice, counts) in sums.slices {
+        slice[.error] = ""
+        merged.add(counts, to: slice)
+      }
+      // In order, so that ties and rounding come out the same on every node.
+      for (slice, counts) in merged.slices.sorted(by: { $0.key < $1.key }) {
         var own: [Int] = []
         for index in Self.dimensions.indices {
           let text = slice.values[index]
