@@ -425,6 +425,19 @@ import World
     #expect(!journaledKinds.contains("position") && bed.rows("SELECT period FROM marquee.removed_journals").isEmpty)
   }
 
+  @Test(arguments: [true, false]) func aPlayerThatGoesOnAfterAnErasureAddsNoPositionToAJournal(moves: Bool) throws {
+    let player = try play()[0]
+    try beat([player], times: 12)
+    let playback = try service("PlaybackService")
+    try loop.run { try await playback.forget(profile: player.user) }
+    if moves { player.lease = nil }
+    for _ in 0..<14 {
+      try sendHeartbeat(of: player, to: moves ? second : first)
+      pass(20)
+      #expect(player.answer?.status == 200 && !journaledKinds.contains("position"))
+    }
+  }
+
   @Test func untilTheLevelRisesOnlyTheLastReleasesRowsAreWritten() throws {
     first.featureLevel = .oldest
     let players = try play(32)

@@ -67,8 +67,9 @@ struct Bookmarks {
     }
   }
 
+  /// A node knows a deleted profile for five more minutes, in which its player may go on into two more periods.
   private static func periods(around named: NamedJournal) -> ClosedRange<Int64> {
-    (named.period - 1)...(named.period + 1)
+    (named.period - 1)...(named.period + 3)
   }
 
   /// - Parameter row: with `journals` and `writtenAtMicroseconds`.

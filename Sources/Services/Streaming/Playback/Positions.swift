@@ -92,6 +92,7 @@ final class Positions {
       sitting.watchedAt = last.watchedAt
       sitting.isCounted = last.isCounted
       sitting.namedPeriod = last.namedPeriod
+      sitting.isNameConfirmed = last.isNameConfirmed
       await count(&sitting, of: length, for: profile, from: address)
       if last.sharesBookmark {
         try await keepEpisodes(of: &sitting, replacing: bookmarks.newest(of: sitting.report.videoID, profile))

@@ -30,6 +30,8 @@ struct Sitting {
   var settledPosition: Int64
   /// The period in which the bookmark has come to name this node's journal; nil if it does not.
   var namedPeriod: Int64?
+  /// Whether a read has shown that the bookmark names this node's journal.
+  var isNameConfirmed = false
   /// Set while only the journal has the position.
   var receipt: HeartbeatJournal.Receipt?
   /// Until this timestamp, another device may be writing the same bookmark for another episode.

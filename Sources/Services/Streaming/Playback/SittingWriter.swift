@@ -37,7 +37,12 @@ final class SittingWriter {
   /// Stores a position for which the history can wait.
   func goOn(_ sitting: Sitting, after last: Sitting) async throws {
     var sitting = sitting
-    if let period = journal.currentPeriod, sittings.get(sitting.key)?.mayJournal(sitting, in: period) == true {
+    if !sitting.isNameConfirmed, sitting.namedPeriod != nil {
+      sitting.isNameConfirmed = (try? await namesJournal(sitting)) == true
+    }
+    if sitting.isNameConfirmed, let period = journal.currentPeriod,
+      sittings.get(sitting.key)?.mayJournal(sitting, in: period) == true
+    {
       sitting.receipt = journal.add(sitting.entry)
       sittings.set(sitting)
     }
@@ -47,6 +52,12 @@ final class SittingWriter {
       sittings.set(sitting)
     }
     last.receipt?.release()
+  }
+
+  /// An erasure hides the bookmarks that are written after it, and cannot have reached a journal that only they name.
+  private func namesJournal(_ sitting: Sitting) async throws -> Bool {
+    let row = try await session.read(ViewingTable.bookmark(of: sitting.report.videoID, profileID: sitting.profileID))
+    return try row?.journals.contains { $0.journal == journal.id } == true
   }
 
   /// Brings the history up to a title that has played on. The bookmark is this player's, so it is not read. All writes
