@@ -29,7 +29,8 @@ window.fetch = async (url, options) => {
   let name = kind
   if (range) name = range.startsWith("bytes=0-") ? "index" : "segment"
   // Only a prepared episode's segments have no range.
-  if (name && name !== "mp4" && gate.isShut) await new Promise(open => gate.held.push({name, open, signal: options.signal}))
+  const isHeld = name && name !== "mp4" && gate.isShut
+  if (isHeld) await new Promise(open => gate.held.push({name, open, signal: options.signal}))
   const response = await plainFetch(url, options)
   gate.passed.push(name)
   return response

@@ -1,3 +1,4 @@
+// @ts-check
 // Fetches the next episode's first seconds and its licence during this one's last. They play while its manifest is
 // on the way.
 import {tellFor} from "../frame/api.js"
@@ -10,6 +11,16 @@ import {preferences} from "./preferences.js"
 import {startTracks, videoCodecs} from "./start.js"
 import {firstSound} from "./track-choice.js"
 
+/**
+ * @typedef {object} Engine
+ * @property {HTMLVideoElement} video
+ * @property {AbortSignal} signal
+ * @property {(problem: unknown) => void} fail
+ * @property {number} kbps
+ * @property {number} seconds
+ * @property {number} secondsAhead
+ */
+
 /** Before the offer of the next episode appears. */
 const LEAD_SECONDS = 20
 /** The episode that plays must have this much buffered, or all that is left. */
@@ -17,6 +28,7 @@ const MIN_BUFFER_SECONDS = 10
 /** Of the measured bandwidth, for the rendition to begin with. */
 const BANDWIDTH_SHARE = 0.7
 
+/** @type {PreparedEpisode | undefined} */
 let ready
 
 class PreparedEpisode {
@@ -25,33 +37,40 @@ class PreparedEpisode {
   /** The bytes of the first segments, by track. */
   opening = new Map()
   #life = new AbortController()
+  /** @type {any} */
   #link
+  /** @type {object | undefined} */
   #drm
+  /** @type {Engine["fail"]} */
   #fail = () => this.drop()
 
+  /** @param {string} id */
   constructor(id) { this.id = id }
 
   get isDropped() { return this.#life.signal.aborted }
 
   drop() { this.#life.abort() }
 
-  /** Returns whether there is something to play. */
+  /** Returns whether there is something to play. @param {Engine} engine @param {any} manifest */
   async fetch({kbps, signal}, {video_id, drm: ownDRM}) {
     const device = {type: "web", drm_capabilities: [ownDRM?.type ?? "clearkey"]}
     const wish = {video_id, episode_id: this.id, device, video_codecs: videoCodecs()}
     const {start, drm, selected_tracks} = await tellFor("POST", "/playback/preparation", wish)
-    const [url] = start?.tracks.flatMap(one => one.index.urls) ?? []
+    const [url] = start?.tracks.flatMap((/** @type {{index: {urls: string[]}}} */ one) => one.index.urls) ?? []
     if (!url || await needsNativeHLS({drm})) return false
     const manifest = {manifests: {dash: url}, other_origins: [], start, drm}
     this.#link = new Link(manifest, () => Promise.reject(new Problem("address-ended")))
     this.#drm = drm
     this.tracks = await startTracks(manifest)
     this.sound = firstSound({preferences: preferences(), selected_tracks}, this.tracks.sounds)
-    const {rungs} = this.tracks
+    /** @type {any[]} */
+    const rungs = this.tracks.rungs
     const chosen = [rungs.findLast(one => one.kbps <= BANDWIDTH_SHARE * kbps) ?? rungs[0], this.sound].filter(Boolean)
     if (![...rungs, ...chosen].every(track => track.openingURLs?.length)) return false
-    const link = {bytes: (...request) => this.#link.bytes(...request)}
-    if (drm) await unlock(this.video, drm, this.tracks, link, this.#life.signal, problem => this.#fail(problem))
+    const link = {bytes: (/** @type {unknown[]} */ ...request) => this.#link.bytes(...request)}
+    /** @param {unknown} problem */
+    const fail = problem => this.#fail(problem)
+    if (drm) await unlock(this.video, drm, this.tracks, link, this.#life.signal, fail)
     for (const track of chosen) {
       const segments = []
       for (const [number, address] of track.openingURLs.entries()) {
@@ -62,20 +81,20 @@ class PreparedEpisode {
     return true
   }
 
-  /** From now on its key session lives and fails with the engine. */
+  /** From now on its key session lives and fails with the engine. @param {Engine} engine */
   handTo({signal, fail}) {
     this.#fail = fail
     signal.addEventListener("abort", () => this.drop())
   }
 
-  /** Further licences come from the stream's own URL. */
+  /** Further licences come from the stream's own URL. @param {object} link @param {{drm?: object}} manifest */
   connect(link, {drm}) {
     this.#link = link
     if (this.#drm) Object.assign(this.#drm, drm)
   }
 }
 
-/** Tries once. If that fails, the episode starts like any title. */
+/** Tries once. If that fails, the episode starts like any title. @param {Engine} engine @param {any} manifest */
 export function prepareNextEpisode(engine, manifest) {
   const {video, signal, seconds} = engine
   const offeredAt = Math.min((manifest.ending?.next_from_ms ?? Infinity) / 1000, seconds)
@@ -90,7 +109,7 @@ export function prepareNextEpisode(engine, manifest) {
   video.addEventListener("timeupdate", prepare, {signal})
 }
 
-/** The episode with this ID, if it is ready. Any other is dropped. */
+/** The episode with this ID, if it is ready. Any other is dropped. @param {string} [id] */
 export function takePreparedEpisode(id) {
   const episode = ready
   ready = undefined

@@ -1,15 +1,17 @@
+// @ts-check
 // A start in two round trips: the manifest's response brings the MPD and the first few segments' places in each file.
 import {h, kept} from "../frame/dom.js"
 import {edges} from "../frame/net.js"
 import {isFallbackActive} from "./codec-fallback.js"
 import {Source, applyExcerpt, fileOf, isEfficient, readTracks} from "./tracks.js"
 
-/** In the order in which `readTracks` prefers them. */
+/** In the order in which `readTracks` prefers them. @type {Record<string, string>} */
 const NEWER_CODECS = {av1: "av01.0.08M.08", hevc: "hvc1.1.6.L120.90"}
 const MAX_PRECONNECTED_EDGES = 2
 
-/** Undefined until the browser has said. */
+/** Undefined until the browser has said. @type {string[] | undefined} */
 let efficientCodecs
+/** @type {{position_ms?: number} | undefined} */
 let request
 
 /** The best first. Undefined asks for all. */
@@ -17,6 +19,7 @@ export const videoCodecs = () => isFallbackActive() ? ["h264"] : efficientCodecs
 
 async function findEfficientCodecs() {
   const names = Object.keys(NEWER_CODECS)
+  /** @param {string} name */
   const sample = name => ({type: `video/mp4; codecs="${NEWER_CODECS[name]}"`, width: 1920, height: 1080, peak: 4e6})
   const answers = await Promise.all(names.map(name => isEfficient(sample(name))))
   efficientCodecs = names.filter((_, at) => answers[at])
@@ -33,7 +36,8 @@ export function warmUp() {
   }
 }
 
-/** Sets what the next manifest request asks for. Without `seconds`, the start is at the resume position. */
+/** Sets what the next manifest request asks for. Without `seconds`, the start is at the resume position.
+ * @param {number | undefined} seconds @param {boolean} isRemote */
 export function planStart(seconds, isRemote) {
   const position_ms = seconds === undefined ? undefined : Math.floor(seconds * 1000)
   request = Source && !isRemote ? {position_ms} : undefined
@@ -42,18 +46,19 @@ export function planStart(seconds, isRemote) {
 /** Fields for the manifest request. */
 export const startWish = () => ({start: request && {...request, video_codecs: videoCodecs()}})
 
-/** A manifest's tracks, with as much of their indexes as its `start` has. Without one, this fetches the MPD. */
+/** A manifest's tracks, with as much of their indexes as its `start` has. Without one, this fetches the MPD.
+ * @param {any} manifest @param {any} [link] @param {AbortSignal} [signal] */
 export async function startTracks({manifests: {dash}, start, drm}, link, signal) {
   const tracks = await readTracks(start?.mpd ?? await link.text(dash, signal), dash, drm)
   for (const track of [...tracks.rungs, ...tracks.sounds]) {
-    const listed = start?.tracks.find(one => one.file === fileOf(track))
+    const listed = start?.tracks.find((/** @type {{file: string}} */ one) => one.file === fileOf(track))
     if (listed?.cdn_template) track.cdnTemplate = listed.cdn_template
     if (listed?.index) applyExcerpt(track, listed.index)
   }
   return tracks
 }
 
-/** For the next `warmUp`. */
+/** For the next `warmUp`. @param {{origins: string[]}} link */
 export function rememberMediaOrigin({origins}) {
   if (origins.length) kept.set("media origin", origins[0])
 }
