@@ -17,11 +17,12 @@ BROWSER = """
 Object.defineProperty(globalThis, "location", {value: {origin: ""}})
 globalThis.document = {querySelector: () => ({content: ""})}
 const {unlock} = await import(Deno.args[0])
-const session = {generateRequest() {}, update() {}}
+const session = {generateRequest() {}, update() {}, closed: new Promise(() => {})}
 navigator.requestMediaKeySystemAccess = () => ({createMediaKeys: () => ({createSession: () => session})})
+const video = Object.assign(new EventTarget(), {setMediaKeys: keys => video.mediaKeys = keys})
 const link = {bytes: async (_, {body}) => console.log(JSON.stringify([...new Uint8Array(body)]))}
-const title = {rungs: [{}], sounds: [], protection: {boxes: ""}}
-await unlock({setMediaKeys() {}}, {type: "playready"}, title, link, new AbortController().signal, console.log)
+const title = {rungs: [{type: "video/mp4"}], sounds: [], protection: {boxes: ""}}
+await unlock(video, {type: "playready"}, title, link, new AbortController().signal, console.log)
 for (const bytes of JSON.parse(Deno.args[1])) await session.onmessage({message: new Uint8Array(bytes).buffer})
 """
 
