@@ -193,6 +193,11 @@ final class CatalogViewer {
     let next = answer.json["next_episode"]?["episode_id"]?.string
     let mayWait = next == nil && later.first.map(isPlayable) != true
     try probe.expect(mayWait || next == later.first(where: isPlayable), "\(played) leads to \(next ?? "nothing")")
+    if !episodes.isEmpty {
+      let other = episodes[probe.client.requestCount % episodes.count]
+      let prepared = try ask(probe, "prepareEpisode", body: request(for: other))
+      try probe.expect(prepared, "the opening of \(probe.described(other))", isGranted: isPlayable(other))
+    }
     try report(played, of: title, session: answer.json["playback_session_id"] ?? .null, probe)
   }
 
