@@ -30,7 +30,7 @@ ERRORS = "events.filter(one => one.kind == 'error').map(one => one.error)"
 # Drops what the first segments have after 1.5 seconds.
 GAPS = """void (() => {
   const {appendBuffer} = SourceBuffer.prototype
-  window.mend = () => SourceBuffer.prototype.appendBuffer = appendBuffer
+  window.restore = () => SourceBuffer.prototype.appendBuffer = appendBuffer
   SourceBuffer.prototype.appendBuffer = function (bytes) {
     if (!this.buffered.length) this.appendWindowEnd = 1.5
     else if (this.buffered.end(0) > 1.3) this.appendWindowEnd = Infinity
@@ -102,7 +102,7 @@ def jumps_a_gap(device):
     start(device)
     plays(device, 3)
     assert device.run(video("video.buffered.length")) == 2
-    assert device.run(f"mend(), {ERRORS}") == []
+    assert device.run(f"restore(), {ERRORS}") == []
 
 
 def reports_blocked_media_once(device):

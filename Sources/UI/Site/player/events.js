@@ -130,7 +130,7 @@ export class PlaybackEvents {
     this.#keep([...this.#waiting, {sequence: this.totals.sequence++, kind, at_ms: this.playback.now, ...more}])
   }
 
-  /** The oldest make room, apart from the start. @param {PlaybackEvent[]} events */
+  /** Drops the oldest, apart from the start. @param {PlaybackEvent[]} events */
   #keep(events) {
     this.#waiting = events.filter((event, index) => event.kind === "start" || events.length - index < MAX_EVENTS)
   }
