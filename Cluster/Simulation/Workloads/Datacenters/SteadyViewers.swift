@@ -57,6 +57,9 @@ public final class SteadyViewers {
   public func prepare() async {
     guard await client.makeServices(accounts: 0), await client.makeTitles(Self.titles)
     else { return runner.fail("the tables and titles cannot be created") }
+    // The daily scrub scans all titles ten minutes after a start. A count of a few minutes would charge it to streams.
+    guard await client.insert(["INSERT INTO marquee.paused_jobs (scope, name) VALUES ('all', 'scrub_media')"])
+    else { return runner.fail("the scrub cannot be paused") }
     let now = clock.wallMilliseconds
     let rows = devices.flatMap {
       $0.account.inserts + [
