@@ -1,7 +1,7 @@
 // Writes the rows of attempts, and reads and erases one account's.
 //
-// A manifest request's row waits in memory for the next write, so that it adds no statement to a start, and so that
-// the starts that fail while the store is down are recorded once it is back.
+// A manifest request's row waits for the next write, so that it adds no statement to a start, and so that the starts
+// that fail while the store is down are recorded once it is back. `AttemptSpool` keeps it through a restart.
 
 import Base
 import Sessions
@@ -21,12 +21,15 @@ final class AttemptLog {
   private let marks: SumMarks
   private let session: AvailableSession
   private let world: World
+  private let spool: AttemptSpool
+  private var hasReadSpool = false
   private var waiting: [AttemptRow] = []
 
   init(queues: WorkQueues<SumTask>, session: AvailableSession, world: World) {
     self.session = session
     self.world = world
     marks = SumMarks(queues: queues, clock: world.clock)
+    spool = AttemptSpool(world: world)
   }
 
   /// Whether a manifest may have named this attempt so recently that it is still counted.
@@ -43,14 +46,23 @@ final class AttemptLog {
       return
     }
     waiting.append(request)
+    spool.append([request])
   }
 
   func writeWaiting() async throws {
+    if !hasReadSpool {
+      let spooled = try? await spool.read(maxFileBytes: Self.maxWaitingBytes)
+      let known = Set(waiting.map(\.playbackID))
+      waiting += spooled?.filter { !known.contains($0.playbackID) } ?? []
+      hasReadSpool = true
+    }
     let rows = waiting
+    guard !rows.isEmpty else { return }
     try await write(rows)
     // A second call may have written them meanwhile.
     let written = Set(rows.map(\.playbackID))
     waiting.removeAll { written.contains($0.playbackID) }
+    spool.replace(with: waiting)
   }
 
   func write(_ rows: [AttemptRow]) async throws {
