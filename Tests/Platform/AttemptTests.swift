@@ -50,8 +50,8 @@ import World
   private let loop = TestLoop()
   private let bed: TestBed
   private let store: Store
-  private let host: TestHost
-  private let site: Site
+  private var host: TestHost
+  private var site: Site
   private var sequence = 0
 
   init() throws {
@@ -68,11 +68,21 @@ import World
       statements.append("INSERT INTO marquee.profiles (user_id, profile_id, name) VALUES (\(user), \(user), 'Ada')")
     }
     for text in statements { #expect(bed.error(text) == "") }
+    site = try Self.start(host, on: loop, with: store)
+  }
+
+  private static func start(_ host: TestHost, on loop: TestLoop, with store: Store) throws -> Site {
     let tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
     try host.load(Platform.modules(Platform.Outside(simulated: loop.world, tools: tools)))
     host.jobRunner.start(host.services.flatMap(\.jobs).filter { Self.jobs.contains($0.name) })
     let routes = host.services.flatMap(\.routes).filter { $0.listener == .api || $0.operation == "attempts" }
-    site = Site(RouteTable(routes), loop: loop, store: store)
+    return Site(RouteTable(routes), loop: loop, store: store)
+  }
+
+  private func killAndRestart() throws {
+    host.jobRunner.stop()
+    host = TestHost(loop, store: store)
+    site = try Self.start(host, on: loop, with: store)
   }
 
   private func pass(_ seconds: Int) { for _ in 0..<(4 * seconds) { loop.pass(.milliseconds(250)) } }
@@ -87,10 +97,11 @@ import World
   @discardableResult
   private func play(
     as person: Int, on device: String = "smart_tv", version: String = "5.2", reports: Bool = true,
-    retrying earlier: Playback? = nil, status: Int = 200
+    retrying earlier: Playback? = nil, unanswered: Int? = nil, status: Int = 200
   ) throws -> Playback {
     var members = #""device":{"type":"\#(device)","app_version":"\#(version)"},"reports_events":\#(reports)"#
     if let earlier { members += #","attempt_id":"\#(earlier.attempt)""# }
+    if let unanswered { members += #","unanswered_ms":\#(unanswered)"# }
     let answer = try send(.post, "manifest", members, as: person)
     #expect(answer.status == status, "\(answer.text)")
     let id = answer.json?["playback_session_id"]?.string ?? ""
@@ -190,6 +201,41 @@ import World
       bed.rows("SELECT account FROM marquee.playback_attempts WHERE kind = 'failed' ALLOW FILTERING") == [
         "null", "null",
       ])
+  }
+
+  @Test func aRetryWhoseAnswerWasLostBelongsToItsAttempt() throws {
+    try tell(Self.start, of: play(as: 1))
+    pass(10)
+    // The first request of this one never arrived.
+    let lost = try play(as: 1, unanswered: 5000)
+    pass(5)
+    try play(as: 1, unanswered: 10_000)
+    pass(5)
+    try tell(Self.start, of: play(as: 2, unanswered: 15_000))
+    let last = try play(as: 1, unanswered: 15_000)
+    #expect(last.attempt == lost.id)
+    try tell(Self.start, of: last)
+    pass(180)
+    #expect(try counts() == ["attempts": 3, "plays": 3, "retries": 2])
+  }
+
+  @Test func aKilledNodeLosesNoAttempt() throws {
+    try tell(Self.start, of: play(as: 1))
+    pass(2)
+    let playing = try play(as: 2)
+    store.refused = ["marquee_strong.", "playback_attempts", "playback_decisions", "count_queues"]
+    try play(as: 3, status: 503)
+    pass(2)
+    try killAndRestart()
+    try play(as: 4, status: 503)
+    pass(2)
+    try killAndRestart()
+    store.refused = []
+    try tell(Self.start, of: playing)
+    pass(30)
+    #expect(try counts() == ["attempts": 4, "plays": 2, "video_start_failures": 2])
+    let spooled: [String] = try loop.run { try await self.loop.disk.list("attempts") }
+    #expect(spooled.isEmpty)
   }
 
   @Test func anotherAccountCannotChangeAnAttempt() throws {

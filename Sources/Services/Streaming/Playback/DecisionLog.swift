@@ -91,6 +91,8 @@ struct DecisionLog {
 
   fileprivate static let maxShown = 50
   private static let pageRows = 2000
+  /// By how much a retry may take longer to arrive than the first request did, with the nodes' clock skew.
+  private static let transitMilliseconds: Int64 = 2000
   /// Far ahead, and within the range of a time-based UUID.
   private static let latestMilliseconds: Int64 = 1 << 45
 
@@ -125,6 +127,16 @@ struct DecisionLog {
       await note(["refusal": .text(refusal.name), "why": .text(refusal.text)])
       throw error
     }
+  }
+
+  /// That of the profile's latest request for a title, for an app that has not received the answer.
+  func attemptID(of videoID: String, for profile: Profile, sinceMilliseconds since: Int64) async throws -> UUID? {
+    let rows = try await session.acting(for: .user(profile.userID)).execute(
+      "SELECT playback_session_id, profile_id, video_id, attempt_id FROM marquee.playback_decisions"
+        + " WHERE user_id = ? AND playback_session_id >= ? LIMIT \(Self.maxShown)",
+      [.uuid(profile.userID), .uuid(TimeUUIDs.first(atMilliseconds: since - Self.transitMilliseconds))])
+    let row = try rows.first { try $0.optional("profile_id") == profile.id && $0.optional("video_id") == videoID }
+    return try row.map { try $0.optional("attempt_id") ?? $0.required("playback_session_id") }
   }
 
   /// The newest first.

@@ -49,6 +49,7 @@ struct StreamRequest: APIObject {
   var keepAlive = KeepAlive.heartbeat
   var isReporting = false
   var attemptID: UUID?
+  var unansweredMilliseconds: Int64?
   var start: StartRequest?
 
   mutating func list(_ field: inout APIFields) {
@@ -60,6 +61,9 @@ struct StreamRequest: APIObject {
       "reports_events", &isReporting, "The app sends events, so two minutes without one count as a failed start.",
       presence: .defaulted)
     field("attempt_id", &attemptID, "For a retry: that of the last manifest response or problem.")
+    field(
+      "unanswered_ms", &unansweredMilliseconds, "For a retry without an attempt_id: the time since the first request."
+    ) { try $0.integer(in: 0...86_400_000) }
     field("start", &start, "Asks for the response's start, which saves a DASH player two round trips.")
   }
 }

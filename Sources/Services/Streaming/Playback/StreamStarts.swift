@@ -50,7 +50,12 @@ struct StreamStarts {
   private func attempt(_ stream: StreamRequest, _ request: WebRequest) async throws -> Manifest {
     let client = try PlaybackClient(request)
     let id = events.playbackID(from: request.ids.time)
-    let attemptID = attempts?.attemptID(of: id, retrying: stream.attemptID) ?? id
+    var retried = stream.attemptID
+    if retried == nil, let unanswered = stream.unansweredMilliseconds {
+      retried = try? await decisions.attemptID(
+        of: stream.manifest.videoID, for: client.profile, sinceMilliseconds: clock.wallMilliseconds - unanswered)
+    }
+    let attemptID = attempts?.attemptID(of: id, retrying: retried) ?? id
     var attempt = AttemptRequest(attemptID: attemptID, playbackID: id)
     attempt.userID = client.profile.userID
     attempt.videoID = stream.manifest.videoID

@@ -4,6 +4,7 @@
 
 /** A retry that follows this soon was not the viewer's. */
 const AUTOMATIC_RETRY_MILLISECONDS = 250
+const MAX_UNANSWERED_MILLISECONDS = 86_400_000
 
 export class Attempt {
   /** @type {Attempt | undefined} */
@@ -14,6 +15,8 @@ export class Attempt {
   error
   isFinished = false
   #interrupted = {began: 0, at: -Infinity}
+  /** @type {number | undefined} */
+  #firstRequestAt
 
   /** @param {unknown} visit @param {string} videoID @param {string} [episodeID] */
   static of(visit, videoID, episodeID) {
@@ -29,6 +32,14 @@ export class Attempt {
     this.visit = visit
     this.videoID = videoID
     this.episodeID = episodeID
+  }
+
+  /** The fields of a manifest request that is about to be sent. */
+  nextRequest() {
+    const waited = performance.now() - (this.#firstRequestAt ?? NaN)
+    const unanswered_ms = !this.id && waited <= MAX_UNANSWERED_MILLISECONDS ? Math.round(waited) : undefined
+    this.#firstRequestAt ??= performance.now()
+    return {reports_events: true, attempt_id: this.id, unanswered_ms}
   }
 
   /** @param {{attempt_id?: string, episode?: {episode_id: string}}} response A manifest or a problem. */

@@ -58,14 +58,20 @@ export class PlaybackEvents {
     // An element that has played already still has a frame of its last source.
     if (video.readyState >= HAVE_CURRENT_DATA && !video.played.length) this.#start()
     for (const type of ["loadeddata", "playing"]) on(type, () => this.#start())
-    // A phone may end a hidden page without telling it.
-    document.addEventListener("visibilitychange", () => document.hidden && this.isUrgent && this.#send(), {signal})
+    document.addEventListener("visibilitychange", () => this.#noteVisibility(), {signal})
     on("waiting", () => {
       if (video.played.length && !video.seeking) this.#stalledAt ??= performance.now()
     })
     for (const type of ["playing", "pause"]) on(type, () => this.#endStall())
     for (const type of ["playing", "ended"]) on(type, () => this.attempt.isFinished = type === "ended")
     this.#countPlayed(engine, on)
+  }
+
+  #noteVisibility() {
+    // A phone may end a hidden page without telling it.
+    if (document.hidden && this.isUrgent) this.#send()
+    // A browser may load nothing for a tab in the background, where nobody waits either.
+    if (!document.hidden && this.#requestedAt !== undefined) this.#requestedAt = performance.now()
   }
 
   #start() {

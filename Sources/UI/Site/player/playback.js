@@ -57,7 +57,7 @@ export class Playback {
     try {
       const amend = problem => {
         if (problem) attempt.learn(problem)
-        return {reports_events: true, attempt_id: attempt.id}
+        return attempt.nextRequest()
       }
       const request = drm =>
         tellFor("POST", "/playback/manifest", {...wish, ...startWish(), device: {type: "web", ...drm}}, {amend})
