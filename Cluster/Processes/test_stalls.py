@@ -22,6 +22,7 @@ SPY = """void (() => {
     const response = await real(url, options)
     const body = typeof options?.body == "string" ? JSON.parse(options.body) : {}
     if (body.reports_events) manifests.push(body)
+    if (body.reports_events && window.lostAnswers-- > 0) throw new TypeError("Failed to fetch")
     if (response.ok) events.push(...body.events ?? [])
     return response
   }
@@ -85,7 +86,7 @@ def test_gaps_blocked_media_and_a_dead_decoder(directory):
     with film(directory), browser() as device:
         sign_up(device)
         device.run(SPY)
-        for step in (jumps_a_gap, reports_blocked_media_once, gives_up_on_a_dead_decoder):
+        for step in (counts_lost_answers_as_retries, jumps_a_gap, reports_blocked_media_once, gives_up_on_a_dead_decoder):
             device.run("events.length = manifests.length = 0")
             step(device)
             device.press("Escape")
@@ -95,6 +96,15 @@ def test_gaps_blocked_media_and_a_dead_decoder(directory):
 
 def start(device):
     device.run("import(app.src).then(({router}) => router.go('/watch/bunny?anew'))")
+
+
+def counts_lost_answers_as_retries(device):
+    device.run("window.lostAnswers = 2")
+    start(device)
+    plays(device)
+    attempts = """import(app.src).then(({api}) => api.ask("GET", "/account/data"))
+      .then(data => data.playback_decisions.flatMap(({attempt}) => attempt ? [attempt.outcome, attempt.retries] : []))"""
+    device.wait(lambda: device.run(attempts) == ["started", 2], "one attempt has started", 40)
 
 
 def jumps_a_gap(device):

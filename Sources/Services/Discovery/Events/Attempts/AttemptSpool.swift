@@ -1,5 +1,5 @@
-// A copy on the node's disk of the requests that wait for the store, so that they outlast the process. Each is a line of
-// JSON. The file is not synced, and no request waits for it.
+// A copy on the node's disk of the requests that wait for the store, so that they outlast the process. Each is a line
+// of JSON. The file is not synced, and no request waits for it.
 
 import Base
 import World
