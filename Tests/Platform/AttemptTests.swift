@@ -246,6 +246,31 @@ import World
     #expect(try counts() == ["attempts": 1, "plays": 1])
   }
 
+  @Test func eventsForAnotherAccountsOrAnInventedPlaybackAreInNoAttempt() throws {
+    let own = try play(as: 1)
+    try tell(Self.start, of: own)
+    try tell(Self.error, of: Playback(person: 2, id: own.id, attempt: own.attempt))
+    let invented = (own.id.hasPrefix("0") ? "1" : "0") + own.id.dropFirst()
+    try tell(Self.error, of: Playback(person: 1, id: invented, attempt: invented))
+    pass(30)
+    #expect(bed.rows("SELECT kind FROM marquee.playback_attempts") == ["granted", "start"])
+  }
+
+  @Test func stallsCannotOutlastTheirAttempt() throws {
+    try tell(Self.start, #""kind":"rebuffer","duration_ms":3600000"#, Self.stop, of: play(as: 1), watched: 120_000)
+    pass(30)
+    #expect(try report()["current"]?["rebuffering_ratio"]?.number == 0.5)
+  }
+
+  @Test func aFailedRequestHasTheCountryOfAGrantedOne() throws {
+    let user = Company.id(1)
+    let body = #"{"profile_id":"\#(user)","video_id":"none","device":{"type":"web"}}"#
+    let token = site.token(subject: "\(user)")
+    #expect(try site.ask(.post, "/api/v1/playback/manifest", token: token, json: body).status == 404)
+    pass(30)
+    #expect(try counts("hours=2&country=de") == ["attempts": 1, "video_start_failures": 1])
+  }
+
   @Test func aManifestAndAnOrdinaryHeartbeatWriteNoAttemptRow() throws {
     let playback = try play(as: 1)
     #expect(!store.statements.contains { $0.contains("playback_attempts") })

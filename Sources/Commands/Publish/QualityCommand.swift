@@ -65,7 +65,7 @@ enum QualityCommand {
     given.call.timeout = timeout
     given.call.query["by"] = grouping.dimension?.rawValue
     if !isDaily { given.call.query["hours"] = "\(hours)" }
-    if isDaily, !arguments.has("--days") { given.call.query["days"] = "7" }
+    if isDaily { given.call.query["days"] = "\(try arguments.integer("--days", in: 1...200, default: 7))" }
     let sums = try sums(by: grouping, hours: hours, query: given.call.query.compactMapValues(\.self), arguments)
     let report = try given.send()
     let text = QualityText(report: report.value, sums: sums?.value.items)

@@ -56,7 +56,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, plan: plan)
     quality = Quality(session: session, strictSession: cluster.session, world: world)
     attempts = AttemptService(
-      session: session, shelf: shelf, plan: plan, cluster: cluster, hasCDN: hasCDN, world: world)
+      session: session, shelf: shelf, plan: plan, cluster: cluster, owners: AttemptOwners(secrets: secrets),
+      hasCDN: hasCDN, world: world)
     counter = EventCounter(
       quality: quality, attempts: attempts.log, plan: plan, cluster: cluster, session: session, world: world)
     journaled = JournaledEvents(journal: journal, writer: counter.writer, clock: world.clock)
@@ -128,6 +129,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     let episodeID = try await episodeID(in: titleID, batch, request.profile.id)
     batch.videoID = shelf.creditedID(of: titleID, episodeID: episodeID, at: featureLevel())
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
+    if let id = AttemptRow.all(in: batch).first?.attemptID, !attempts.canAdd(to: id, as: try request.profile.userID) {
+      // No attempt has this ID.
+      batch.attemptID = .blank
+    }
     let viewer = try shelf.viewer(of: request)
     let playback = ReportedPlayback(
       of: titleID, episodeID: episodeID, source: .session(batch.sessionID),

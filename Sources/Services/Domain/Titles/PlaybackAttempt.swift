@@ -76,8 +76,10 @@ public struct PlaybackAttempt: APIObject, Equatable, Sendable {
 }
 
 public protocol AttemptRecorder: AnyObject {
-  /// The attempt that a new playback belongs to: the one that it retries, unless that is too old or was made up.
-  func attemptID(of playbackID: UUID, retrying earlier: UUID?) -> UUID
+  /// A new playback's ID with the same time, to whose attempt only this account can add.
+  func signed(_ id: UUID, for userID: UUID) -> UUID
+  /// False for an attempt that is too old, is another account's, or was made up.
+  func canAdd(to attemptID: UUID, as userID: UUID) -> Bool
   /// It is stored a moment later.
   func note(_ request: AttemptRequest)
   /// Those of an account's attempts that have not expired.

@@ -49,15 +49,16 @@ struct StreamStarts {
   /// Notes the answer as part of an attempt to play, and names that attempt in it.
   private func attempt(_ stream: StreamRequest, _ request: WebRequest) async throws -> Manifest {
     let client = try PlaybackClient(request)
-    let id = events.playbackID(from: request.ids.time)
+    let userID = client.profile.userID
+    let id = events.playbackID(from: attempts?.signed(request.ids.time, for: userID) ?? request.ids.time)
     var retried = stream.attemptID
     if retried == nil, let unanswered = stream.unansweredMilliseconds {
       retried = try? await decisions.attemptID(
         of: stream.manifest.videoID, for: client.profile, sinceMilliseconds: clock.wallMilliseconds - unanswered)
     }
-    let attemptID = attempts?.attemptID(of: id, retrying: retried) ?? id
+    let attemptID = retried.flatMap { attempts?.canAdd(to: $0, as: userID) == true ? $0 : nil } ?? id
     var attempt = AttemptRequest(attemptID: attemptID, playbackID: id)
-    attempt.userID = client.profile.userID
+    attempt.userID = userID
     attempt.videoID = stream.manifest.videoID
     attempt.episodeID = stream.manifest.episodeID
     attempt.deviceType = stream.manifest.device.type
@@ -84,9 +85,17 @@ struct StreamStarts {
       RequestContext.current?.thrown = error
       var problem = Problem(error)
       attempt.problem = problem
+      if problem.status < 500 {
+        attempt.country = Viewer(plan: .basic, countries: [await country(of: userID), attempt.country]).region
+      }
       problem.members.append(JSON.Member("attempt_id", attemptID.apiJSON))
       throw problem
     }
+  }
+
+  /// A grant's region is the account's country too. An outage must not wait for one more read.
+  private func country(of userID: UUID) async -> String? {
+    try? await grants.session.acting(for: .user(userID)).read(UserTable.terms(of: userID))?.country
   }
 
   /// - Parameters:

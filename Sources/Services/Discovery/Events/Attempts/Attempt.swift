@@ -8,6 +8,8 @@ struct Attempt: Sendable {
   /// An app that reports has failed to start if it says nothing for so long after a manifest.
   static let silenceSeconds: Int64 = 120
   static let silenceError = "silence"
+  /// More is believed only of an attempt that is as old.
+  private static let plausibleStallMilliseconds: Int64 = 120_000
 
   let id: UUID
   /// Nil if an erasure could not find its first request.
@@ -96,7 +98,8 @@ struct Attempt: Sendable {
     record.retries = retries
     record.startupMilliseconds = startupMilliseconds
     record.rebuffers = rebuffers
-    record.rebufferMilliseconds = rebufferMilliseconds
+    let age = now - (TimeUUIDs.milliseconds(of: id) ?? now)
+    record.rebufferMilliseconds = min(rebufferMilliseconds, max(age, Self.plausibleStallMilliseconds))
     let isCounted = request.kind != .granted && earlierWatchedMilliseconds > 0
     record.watchedMilliseconds = (isCounted ? 0 : watchedMilliseconds).map { $0 + earlierWatchedMilliseconds }
     return record

@@ -44,7 +44,8 @@ struct AttemptQuery: Sendable {
     var filters: [(AttemptDimension, String)] = []
     for dimension in AttemptDimension.allCases {
       guard let value = try query.optional(dimension.rawValue)?.text() else { continue }
-      filters.append((dimension == .videoID && isEpisode(value) ? .episodeID : dimension, value))
+      let wanted = dimension == .country ? value.uppercased() : value
+      filters.append((dimension == .videoID && isEpisode(value) ? .episodeID : dimension, wanted))
     }
     self.filters = filters
     totals = steps.map { _ in AttemptCounts() }

@@ -23,6 +23,7 @@ public final class AttemptService: Service, AttemptRecorder {
   private static let reportTime = Duration.seconds(60)
 
   let log: AttemptLog
+  private let owners: AttemptOwners
   private let tree: AttemptTree
   private let worker: SumWorker
   private let shelf: Shelf
@@ -32,7 +33,11 @@ public final class AttemptService: Service, AttemptRecorder {
   /// Empty on all nodes but one.
   private var recentAccounts: [RecentAccounts.Group: Int] = [:]
 
-  init(session: AvailableSession, shelf: Shelf, plan: ShardPlan, cluster: CountingCluster, hasCDN: Bool, world: World) {
+  init(
+    session: AvailableSession, shelf: Shelf, plan: ShardPlan, cluster: CountingCluster, owners: AttemptOwners,
+    hasCDN: Bool, world: World
+  ) {
+    self.owners = owners
     self.shelf = shelf
     self.hasCDN = hasCDN
     self.world = world
@@ -82,8 +87,10 @@ public final class AttemptService: Service, AttemptRecorder {
 
   // MARK: Recording
 
-  public func attemptID(of playbackID: UUID, retrying earlier: UUID?) -> UUID {
-    earlier.flatMap { log.isCurrent($0) ? $0 : nil } ?? playbackID
+  public func signed(_ id: UUID, for userID: UUID) -> UUID { owners.signed(id, for: userID) }
+
+  public func canAdd(to attemptID: UUID, as userID: UUID) -> Bool {
+    log.isCurrent(attemptID) && owners.isSigned(attemptID, for: userID)
   }
 
   public func note(_ request: AttemptRequest) {
