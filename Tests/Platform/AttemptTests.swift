@@ -243,7 +243,7 @@ import World
     try tell(Self.start, of: own)
     try tell(Self.error, of: play(as: 2, retrying: own))
     pass(30)
-    #expect(try counts() == ["attempts": 1, "plays": 1])
+    #expect(try counts() == ["attempts": 2, "plays": 1, "video_start_failures": 1])
   }
 
   @Test func eventsForAnotherAccountsOrAnInventedPlaybackAreInNoAttempt() throws {
