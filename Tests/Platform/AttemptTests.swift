@@ -256,6 +256,16 @@ import World
     #expect(bed.rows("SELECT kind FROM marquee.playback_attempts") == ["granted", "start"])
   }
 
+  @Test func anotherTitleIsNoRetry() throws {
+    let first = try play(as: 1)
+    try tell(Self.start, of: first)
+    let user = Company.id(1)
+    let body = #"{"profile_id":"\#(user)","video_id":"none","device":{"type":"web"},"attempt_id":"\#(first.attempt)"}"#
+    _ = try site.ask(.post, "/api/v1/playback/manifest", token: site.token(subject: "\(user)"), json: body)
+    pass(30)
+    #expect(try counts() == ["attempts": 2, "plays": 1, "video_start_failures": 1])
+  }
+
   @Test func stallsCannotOutlastTheirAttempt() throws {
     try tell(Self.start, #""kind":"rebuffer","duration_ms":3600000"#, Self.stop, of: play(as: 1), watched: 120_000)
     pass(30)

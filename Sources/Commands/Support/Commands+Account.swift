@@ -105,6 +105,7 @@ enum AccountText {
   }
 
   private static func result(of decision: PlaybackDecision) -> String {
+    if decision.retryOf != nil { return "a retry of an attempt below: \(decision.why ?? "allowed")" }
     guard let attempt = decision.attempt else { return decision.why ?? "plays" }
     let outcome =
       switch attempt.outcome {

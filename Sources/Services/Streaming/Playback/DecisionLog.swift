@@ -18,6 +18,7 @@ public struct PlaybackDecision: APIListItem {
   var refusal: String?
   public var why: String?
   public var attempt: PlaybackAttempt?
+  public var retryOf: UUID?
 
   public mutating func list(_ field: inout APIFields) {
     field("at_ms", &atMilliseconds)
@@ -27,6 +28,7 @@ public struct PlaybackDecision: APIListItem {
     field("refusal", &refusal, "The problem type. Absent if playback was allowed.")
     field("why", &why)
     field("attempt", &attempt, "For a week, with the first request of an attempt to stream: what came of it.")
+    field("retry_of", &retryOf, "The playback_session_id of the attempt's first request, if this is a later one.")
   }
 
   /// For a decision of the last three days. The text expires before its row, and brings back none that was erased.
@@ -129,14 +131,31 @@ struct DecisionLog {
     }
   }
 
-  /// That of the profile's latest request for a title, for an app that has not received the answer.
-  func attemptID(of videoID: String, for profile: Profile, sinceMilliseconds since: Int64) async throws -> UUID? {
-    let rows = try await session.acting(for: .user(profile.userID)).execute(
-      "SELECT playback_session_id, profile_id, video_id, attempt_id FROM marquee.playback_decisions"
-        + " WHERE user_id = ? AND playback_session_id >= ? LIMIT \(Self.maxShown)",
-      [.uuid(profile.userID), .uuid(TimeUUIDs.first(atMilliseconds: since - Self.transitMilliseconds))])
-    let row = try rows.first { try $0.optional("profile_id") == profile.id && $0.optional("video_id") == videoID }
+  /// That of the profile's latest request for this title, for an app that has not received the answer.
+  func attemptID(of request: ManifestRequest, for profile: Profile, sinceMilliseconds since: Int64) async throws
+    -> UUID?
+  {
+    let rows = try await requests(of: profile, ">=", TimeUUIDs.first(atMilliseconds: since - Self.transitMilliseconds))
+    let row = try rows.first { try Self.isSame(request, for: profile, as: $0) }
     return try row.map { try $0.optional("attempt_id") ?? $0.required("playback_session_id") }
+  }
+
+  /// Whether an attempt is known to have begun with another title, episode or profile.
+  func isOther(_ attemptID: UUID, than request: ManifestRequest, for profile: Profile) async throws -> Bool {
+    try await requests(of: profile, "=", attemptID).contains { try !Self.isSame(request, for: profile, as: $0) }
+  }
+
+  private func requests(of profile: Profile, _ comparison: String, _ id: UUID) async throws -> Rows {
+    try await session.acting(for: .user(profile.userID)).execute(
+      "SELECT playback_session_id, profile_id, video_id, played_id, attempt_id FROM marquee.playback_decisions"
+        + " WHERE user_id = ? AND playback_session_id \(comparison) ? LIMIT \(Self.maxShown)",
+      [.uuid(profile.userID), .uuid(id)])
+  }
+
+  private static func isSame(_ request: ManifestRequest, for profile: Profile, as row: ResultRow) throws -> Bool {
+    guard try row.optional("profile_id") == profile.id else { return false }
+    if let played: String = try row.optional("played_id"), let episode = request.episodeID { return played == episode }
+    return try [row.optional("video_id"), row.optional("played_id")].contains(request.videoID)
   }
 
   /// The newest first.
@@ -145,7 +164,7 @@ struct DecisionLog {
   {
     let end = TimeUUIDs.first(atMilliseconds: max(0, min(milliseconds, Self.latestMilliseconds)))
     let rows = try await session.execute(
-      "SELECT playback_session_id, profile_id, video_id, refusal, why FROM marquee.playback_decisions"
+      "SELECT playback_session_id, profile_id, video_id, refusal, why, attempt_id FROM marquee.playback_decisions"
         + " WHERE user_id = ? AND playback_session_id < ? LIMIT ?", [.uuid(userID), .uuid(end), .int(limit)])
     let ids: [UUID] = try rows.map { try $0.required("playback_session_id") }
     let outcomes = try await attempts?.attempts(ids, of: userID) ?? [:]
@@ -153,7 +172,7 @@ struct DecisionLog {
       return PlaybackDecision(
         atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, sessionID: id, profileID: try row.required("profile_id"),
         videoID: try row.required("video_id"), refusal: try row.optional("refusal"), why: try row.optional("why"),
-        attempt: outcomes[id])
+        attempt: outcomes[id], retryOf: try row.optional("attempt_id"))
     }
   }
 

@@ -58,7 +58,7 @@ struct StreamRequest: APIObject {
       "keep_alive", &keepAlive, "Default: heartbeat. With media, media requests renew the stream within stream_limits.",
       presence: .defaulted)
     field(
-      "reports_events", &isReporting, "The app sends events, so two minutes without one count as a failed start.",
+      "reports_events", &isReporting, "Two minutes without a start, error or stop then count as a failed start.",
       presence: .defaulted)
     field("attempt_id", &attemptID, "For a retry: that of the last manifest response or problem.")
     field(

@@ -51,12 +51,7 @@ struct StreamStarts {
     let client = try PlaybackClient(request)
     let userID = client.profile.userID
     let id = events.playbackID(from: attempts?.signed(request.ids.time, for: userID) ?? request.ids.time)
-    var retried = stream.attemptID
-    if retried == nil, let unanswered = stream.unansweredMilliseconds {
-      retried = try? await decisions.attemptID(
-        of: stream.manifest.videoID, for: client.profile, sinceMilliseconds: clock.wallMilliseconds - unanswered)
-    }
-    let attemptID = retried.flatMap { attempts?.canAdd(to: $0, as: userID) == true ? $0 : nil } ?? id
+    let attemptID = await retriedAttempt(by: stream, of: client.profile) ?? id
     var attempt = AttemptRequest(attemptID: attemptID, playbackID: id)
     attempt.userID = userID
     attempt.videoID = stream.manifest.videoID
@@ -91,6 +86,18 @@ struct StreamStarts {
       problem.members.append(JSON.Member("attempt_id", attemptID.apiJSON))
       throw problem
     }
+  }
+
+  private func retriedAttempt(by stream: StreamRequest, of profile: Profile) async -> UUID? {
+    if let id = stream.attemptID {
+      guard attempts?.canAdd(to: id, as: profile.userID) == true else { return nil }
+      let isOther = try? await decisions.isOther(id, than: stream.manifest, for: profile)
+      return isOther == true ? nil : id
+    }
+    guard let unanswered = stream.unansweredMilliseconds else { return nil }
+    let since = clock.wallMilliseconds - unanswered
+    let found = try? await decisions.attemptID(of: stream.manifest, for: profile, sinceMilliseconds: since)
+    return found.flatMap { attempts?.canAdd(to: $0, as: profile.userID) == true ? $0 : nil }
   }
 
   /// A grant's region is the account's country too. An outage must not wait for one more read.

@@ -15,8 +15,8 @@ const OUTCOMES = {
 }
 
 /** A download, a retry and a request of over a week ago have no attempt. @param {Json} decision */
-function result({attempt, refusal, why}) {
-  const [text, tone] = OUTCOMES[attempt?.outcome] ?? ["Allowed", "plain"]
+function result({attempt, refusal, why, retry_of}) {
+  const [text, tone] = OUTCOMES[attempt?.outcome] ?? [retry_of ? "Retry of an attempt below" : "Allowed", "plain"]
   if (!refusal) return status(text, tone)
   const isRetried = attempt?.retries > 0 && attempt.outcome !== "refused"
   return isRetried ? status(`${text}, after: ${why}`, tone) : status(why, "bad")

@@ -109,6 +109,7 @@ import Titles
     ("(Windows NT 10.0; Win64; x64) AppleWebKit/537.36 Chrome/120.0 Safari/537.36 Edg/120.0", "Edge", "Windows"),
     ("(iPhone; CPU iPhone OS 17_0 like Mac OS X) AppleWebKit/605.1.15 Version/17.0 Safari/604.1", "Safari", "iOS"),
     ("(SMART-TV; Linux; Tizen 6.5) AppleWebKit/537.36 Chrome/85.0 TV Safari/537.36", "Chrome", "Tizen"),
+    ("(SMART-TV; LINUX; Tizen 6.5) AppleWebKit/537.36 85.0/6.5 TV Safari/537.36", "Samsung Internet", "Tizen"),
     ("(Android 14; Mobile; rv:128.0) Gecko/128.0 Firefox/128.0", "Firefox", "Android"), ("<script>", "", ""),
   ])
   func aUserAgentGivesOnlyListedNames(header: String, browser: String, system: String) {

@@ -46,7 +46,8 @@ struct AttemptCounts: Equatable, Sendable {
     self[outcome] = 1
     self[.retries] = attempt.retries
     guard let startup = attempt.startupMilliseconds else { return }
-    startupTimes = Durations(milliseconds: startup)
+    // An app that has not stated the time would flatter the percentiles.
+    if startup > 0 { startupTimes = Durations(milliseconds: startup) }
     if startup > Self.slowStartMilliseconds { self[.slowStarts] = 1 }
     self[.rebuffers] = attempt.rebuffers
     if attempt.rebuffers > 0 { rebufferTimes = Durations(milliseconds: attempt.rebufferMilliseconds) }

@@ -4,7 +4,7 @@ struct UserAgent {
   /// Browsers also name those that they derive from, so the first match counts.
   private static let browsers: KeyValuePairs<String, String> = [
     "Edg": "Edge", "OPR/": "Opera", "SamsungBrowser/": "Samsung Internet", "Firefox/": "Firefox", "FxiOS/": "Firefox",
-    "Chrom": "Chrome", "CriOS/": "Chrome", "Safari/": "Safari",
+    "Chrom": "Chrome", "CriOS/": "Chrome", "Tizen": "Samsung Internet", "Safari/": "Safari",
   ]
   private static let systems: KeyValuePairs<String, String> = [
     "Tizen": "Tizen", "Web0S": "webOS", "webOS": "webOS", "Roku": "Roku OS", "Xbox": "Xbox",
