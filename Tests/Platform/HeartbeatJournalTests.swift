@@ -23,6 +23,7 @@ import World
     var held: [() -> Void]?
     var heldText = "INSERT INTO marquee_strong.heartbeats "
     var refused: [String] = []
+    var withOneReplica: [String] = []
 
     init(_ engine: any StatementRunner) { self.engine = engine }
 
@@ -31,7 +32,7 @@ import World
       completion: @escaping (Result<Rows, QueryFailure>) -> Void
     ) {
       let run = { [engine] in engine.run(cql, values, options, for: principal, completion: completion) }
-      if refused.contains(where: cql.contains) {
+      if (refused + (options.consistency == .one ? [] : withOneReplica)).contains(where: cql.contains) {
         completion(.failure(.request(.unavailable(.quorum, required: 2, alive: 1))))
       } else if held != nil, cql.contains(heldText) {
         held?.append(run)
@@ -436,6 +437,20 @@ import World
       pass(20)
       #expect(player.answer?.status == 200 && !journaledKinds.contains("position"))
     }
+  }
+
+  @Test(arguments: [true, false]) func aJournalThatOnlyOneReplicaNamesGetsNoPosition(hasQuorum: Bool) throws {
+    let player = try play()[0]
+    if !hasQuorum { store.withOneReplica = ["marquee.bookmarks"] }
+    player.lease = nil
+    for _ in 0..<4 {
+      pass(19)
+      try sendHeartbeat(of: player, to: second)
+      pass(1)
+      #expect(player.answer?.status == 200)
+    }
+    // The first node's is from before.
+    #expect(journaledKinds.count { $0 == "position" } == (hasQuorum ? 2 : 1))
   }
 
   @Test func untilTheLevelRisesOnlyTheLastReleasesRowsAreWritten() throws {

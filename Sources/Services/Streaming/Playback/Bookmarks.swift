@@ -46,7 +46,7 @@ struct Bookmarks {
 
   /// For an erasure, before the bookmarks are deleted.
   func deleteAllFromJournals(of profileID: UUID) async throws {
-    let (rows, removed) = try await session.read(
+    let (rows, removed) = try await session.atQuorum.read(
       ViewingTable.journaledBookmarks(of: profileID), Self.removedJournals(of: profileID))
     let deletions = try (rows.flatMap { try $0.journals } + removed).map {
       JournalTable.deletePositions(of: profileID, in: $0.journal, periods: Self.periods(around: $0))

@@ -55,9 +55,10 @@ final class SittingWriter {
   }
 
   /// An erasure hides the bookmarks that are written after it, and cannot have reached a journal that only they name.
+  /// Nor does it see a name that only a minority of the replicas has.
   private func namesJournal(_ sitting: Sitting) async throws -> Bool {
-    let row = try await session.read(ViewingTable.bookmark(of: sitting.report.videoID, profileID: sitting.profileID))
-    return try row?.journals.contains { $0.journal == journal.id } == true
+    let bookmark = ViewingTable.bookmark(of: sitting.report.videoID, profileID: sitting.profileID)
+    return try await session.atQuorum.read(bookmark)?.journals.contains { $0.journal == journal.id } == true
   }
 
   /// Brings the history up to a title that has played on. The bookmark is this player's, so it is not read. All writes
