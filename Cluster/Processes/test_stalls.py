@@ -86,7 +86,12 @@ def test_gaps_blocked_media_and_a_dead_decoder(directory):
     with film(directory), browser() as device:
         sign_up(device)
         device.run(SPY)
-        for step in (counts_lost_answers_as_retries, jumps_a_gap, reports_blocked_media_once, gives_up_on_a_dead_decoder):
+        for step in (
+            counts_lost_answers_as_retries,
+            jumps_a_gap,
+            reports_blocked_media_once,
+            gives_up_on_a_dead_decoder,
+        ):
             device.run("events.length = manifests.length = 0")
             step(device)
             device.press("Escape")
@@ -103,7 +108,8 @@ def counts_lost_answers_as_retries(device):
     start(device)
     plays(device)
     attempts = """import(app.src).then(({api}) => api.ask("GET", "/account/data"))
-      .then(data => data.playback_decisions.flatMap(({attempt}) => attempt ? [attempt.outcome, attempt.retries] : []))"""
+      .then(data => data.playback_decisions)
+      .then(all => all.flatMap(({attempt}) => attempt ? [attempt.outcome, attempt.retries] : []))"""
     device.wait(lambda: device.run(attempts) == ["started", 2], "one attempt has started", 40)
 
 
