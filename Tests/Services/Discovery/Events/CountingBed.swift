@@ -62,10 +62,12 @@ final class CountingBed {
       session: Session(runner: EngineRunner(engine: company.bed.engine), principal: .service("test")),
       level: { .newest }, nodes: { self.nodes.indices.map { "dc\($0 % self.datacenters)" } },
       isClockRight: { true })
+    // A journal's ID decides its node's shards, and must not depend on how many IDs the schema has drawn.
+    let seeded = TestLoop(seed: UInt64(number)).world
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
       cluster: cluster,
-      journal: HeartbeatJournal(session: company.session, hostID: .blank, world: company.loop.world) { true },
+      journal: HeartbeatJournal(session: company.session, hostID: .blank, world: seeded) { true },
       titles: company, experiments: PlayLog(), rule: company.viewingRule, isEdge: { _ in true })
     let runner = JobRunner(world: company.loop.world, session: nil) {
       XXH3.hash($0) % UInt64(self.nodes.count) == number
