@@ -1,4 +1,4 @@
-// Somebody else's servers, for Widevine, PlayReady and FairPlay: one gives the encoder a title's key, the others give
+// Somebody else's servers, for Widevine, PlayReady and FairPlay: one gives the encoder a title's keys, the others give
 // devices their licences. A device reaches these only through a node, which has seen that it may play the title.
 
 import Base
@@ -24,7 +24,7 @@ public struct KeyServer {
     }
   }
 
-  private static let maxAnswerBytes: Int64 = 64 << 10
+  private static let maxAnswerBytes: Int64 = 256 << 10
   /// A PlayReady server is a SOAP service. A device cannot choose another of its operations.
   private static let playReadyHeaders = [
     FetchHeader("Content-Type", "text/xml; charset=utf-8"),
@@ -55,18 +55,16 @@ public struct KeyServer {
 
   /// The same each time that it is asked for.
   /// - Throws: `keyServerFailed`.
-  public func key(of videoID: String, _ scheme: Recipe.Protection, for systems: [DRMSystem]) async throws(MediaFailure)
-    -> ContentKey
-  {
-    var document = CPIX(videoID: videoID, scheme: scheme, systems: systems)
-    let key = try await exchange(document)
-    guard scheme == .cbcs, systems.contains(.fairplay), key.vector == nil else { return key }
+  public func keys(of keySet: TitleKeySet) async throws(MediaFailure) -> [ContentKey] {
+    var document = CPIX(keySet: keySet)
+    let keys = try await exchange(document)
+    guard keySet.scheme == .cbcs, keySet.systems.contains(.fairplay) else { return keys }
     // FairPlay's licence holds the IV, so the server must know it. One that the server chose is never replaced.
-    document.proposesVector = true
-    return try await exchange(document)
+    document.proposingVectors = zip(document.names, keys).filter { $1.vector == nil }.map(\.0)
+    return document.proposingVectors.isEmpty ? keys : try await exchange(document)
   }
 
-  private func exchange(_ document: CPIX) async throws(MediaFailure) -> ContentKey {
+  private func exchange(_ document: CPIX) async throws(MediaFailure) -> [ContentKey] {
     let body = Array(document.request.utf8)
     let signing = keySigning?()
     var headers = [FetchHeader("Content-Type", "application/xml"), FetchHeader("X-Speke-Version", "2.0")]
@@ -77,20 +75,16 @@ public struct KeyServer {
       let remedy = isDenied ? ". Check drm.credentials_file, or drm.aws_credentials_file and drm.aws_region" : ""
       throw MediaFailure(.keyServerFailed, "\(error)\(remedy)")
     }
-    return try document.key(in: answer)
+    return try document.keys(in: answer)
   }
 
-  /// A challenge is sealed, and may ask for any key: the server is told the one that it may give.
-  public func licence(
-    _ system: DRMSystem, for challenge: [UInt8], videoID: String, playback: String
-  ) async throws(Failure) -> [UInt8] {
+  /// A challenge is sealed, and may ask for any key: the server is told what it may give.
+  public func licence(_ system: DRMSystem, for challenge: [UInt8], _ terms: LicenceTerms) async throws(Failure)
+    -> [UInt8]
+  {
     let format =
       system == .playready ? Self.playReadyHeaders : [FetchHeader("Content-Type", "application/octet-stream")]
-    let headers = [
-      FetchHeader("X-Content-Id", videoID), FetchHeader("X-Playback-Session-Id", playback),
-      FetchHeader("X-Key-Id", Encryption.keyUUID(Encryption.keyName(of: videoID, isLicensed: true))),
-    ]
-    return try await ask(.post, licenceURLs[system], format + headers, body: .bytes(challenge))
+    return try await ask(.post, licenceURLs[system], format + terms.headers, body: .bytes(challenge))
   }
 
   /// What a FairPlay device needs before it can ask.

@@ -2,6 +2,9 @@
 // reads, so the manifest stays small whatever the title's length.
 
 extension PublishedTitle {
+  /// Lists the adaptation sets to which a player may switch from this one.
+  static let switchingScheme = "urn:mpeg:dash:adaptation-set-switching:2016"
+
   /// The MPD's text.
   public var dashManifest: String {
     let duration = "PT\(decimalSeconds(microseconds: presentationMicroseconds))S"
@@ -15,9 +18,14 @@ extension PublishedTitle {
         + #"type="static" mediaPresentationDuration="\#(duration)" minBufferTime="\#(buffer)">"#,
       #"  <Period id="0" start="PT0S" duration="\#(duration)">"#,
     ]
-    // The first ladder has id 0, and the others stand behind all that are not pictures.
+    // The first video set has id 0, and the others come after those of audio and subtitles.
     let others = audios.count + subtitles.count
-    for (number, ladder) in ladders.enumerated() { lines += videoSet(ladder, id: number == 0 ? 0 : others + number) }
+    var count = 0
+    for sets in ladders.map(adaptationSets) {
+      let ids = (count..<count + sets.count).map { $0 == 0 ? 0 : others + $0 }
+      for (set, id) in zip(sets, ids) { lines += videoSet(set, id: id, switchingTo: ids.filter { $0 != id }) }
+      count += sets.count
+    }
     for (index, audio) in audios.enumerated() { lines += audioSet(audio, id: index + 1) }
     for (index, text) in subtitles.enumerated() { lines += textSet(text, id: audios.count + index + 1) }
     lines += ["  </Period>", "</MPD>", ""]
@@ -29,7 +37,20 @@ extension PublishedTitle {
   /// equal, now and then it would be stopped just before it has ended.
   var presentationMicroseconds: Int64 { (durationMicroseconds / 10_000 + 2) * 10_000 }
 
-  private func videoSet(_ ladder: [Int], id: Int) -> [String] {
+  /// An adaptation set has one key. The ladder's order is kept, because an alternate rendition replaces the next one.
+  private func adaptationSets(of ladder: [Int]) -> [[Int]] {
+    var sets: [[Int]] = []
+    for index in ladder {
+      if let last = sets.last?.last, keySignals[videos[last].keyTier] == keySignals[videos[index].keyTier] {
+        sets[sets.count - 1].append(index)
+      } else {
+        sets.append([index])
+      }
+    }
+    return sets
+  }
+
+  private func videoSet(_ ladder: [Int], id: Int, switchingTo others: [Int]) -> [String] {
     let largest = videos[ladder[0]].rung.size
     let aspect =
       Rational(Int64(largest.width), Int64(largest.height)).map { "\($0.numerator):\($0.denominator)" } ?? "1:1"
@@ -39,13 +60,17 @@ extension PublishedTitle {
         + #"subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="\#(largest.width)" maxHeight="\#(largest.height)" "#
         + #"maxFrameRate="\#(highestRate)" par="\#(aspect)">"#
     ]
-    lines += keySignals.dashDescriptors
+    lines += keySignals[videos[ladder[0]].keyTier]?.dashDescriptors ?? []
     // A player that cannot show them leaves the set alone (ITU-T H.273 has the numbers).
     if let hdr = videos[ladder[0]].coding.hdr {
       let colours = [
         ("ColourPrimaries", 9), ("MatrixCoefficients", 9), ("TransferCharacteristics", hdr == .hlg ? 18 : 16),
       ]
       lines += colours.map { #"      <EssentialProperty schemeIdUri="urn:mpeg:mpegB:cicp:\#($0)" value="\#($1)"/>"# }
+    }
+    if !others.isEmpty {
+      let ids = others.map(String.init).joined(separator: ",")
+      lines.append(#"      <SupplementalProperty schemeIdUri="\#(Self.switchingScheme)" value="\#(ids)"/>"#)
     }
     for index in ladder {
       let (video, size) = (videos[index], videos[index].rung.size)
@@ -71,7 +96,7 @@ extension PublishedTitle {
       #"    <AdaptationSet id="\#(id)" contentType="audio" mimeType="audio/mp4" lang="\#(source.language)" "#
         + #"subsegmentAlignment="true" subsegmentStartsWithSAP="1" startWithSAP="1" "#
         + #"selectionPriority="\#(audio.plan.isDefault ? 2 : 1)">"#,
-      keySignals.dashDescriptors.isEmpty ? nil : keySignals.dashDescriptors.joined(separator: "\n"),
+      keySignals[.audio]?.dashDescriptors.joined(separator: "\n"),
       source.label.map { "      <Label>\($0)</Label>" },
       #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
     ].compactMap(\.self)

@@ -29,10 +29,10 @@ public struct DRMSignal: Equatable, Sendable {
   }
 }
 
-/// What a title is encrypted with.
+/// What a tier is encrypted with.
 public struct ContentKey: Equatable, Sendable {
   public var bytes: [UInt8]
-  /// The one initialisation vector of all tracks, where a licence names it (FairPlay's does).
+  /// The one initialisation vector of its tracks, where a licence names it (FairPlay's does).
   public var vector: [UInt8]?
   /// None: ClearKey.
   public var signals: [DRMSignal]

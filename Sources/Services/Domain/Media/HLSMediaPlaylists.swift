@@ -13,11 +13,11 @@ extension PublishedTitle {
 
   /// - Parameter isOfKeyFrames: it lists only the first frame of each segment.
   public func mediaPlaylist(of video: PublishedVideo, isOfKeyFrames: Bool = false) -> String {
-    mediaPlaylist(of: video.track, name: video.name, isOfKeyFrames: isOfKeyFrames)
+    mediaPlaylist(of: video.track, name: video.name, tier: video.keyTier, isOfKeyFrames: isOfKeyFrames)
   }
 
   public func mediaPlaylist(of audio: PublishedAudio) -> String {
-    mediaPlaylist(of: audio.track, name: audio.name, isOfKeyFrames: false)
+    mediaPlaylist(of: audio.track, name: audio.name, tier: .audio, isOfKeyFrames: false)
   }
 
   /// One segment as long as the title. Delivery adds its `TimestampMap`.
@@ -29,12 +29,12 @@ extension PublishedTitle {
     ].joined(separator: "\n")
   }
 
-  private func mediaPlaylist(of track: PackedTrack, name: String, isOfKeyFrames: Bool) -> String {
+  private func mediaPlaylist(of track: PackedTrack, name: String, tier: KeyTier, isOfKeyFrames: Bool) -> String {
     var lines = [
       "#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-TARGETDURATION:\(targetSeconds)", "#EXT-X-MEDIA-SEQUENCE:0",
       "#EXT-X-PLAYLIST-TYPE:VOD", isOfKeyFrames ? "#EXT-X-I-FRAMES-ONLY" : "#EXT-X-INDEPENDENT-SEGMENTS",
     ]
-    lines += keySignals.hlsTags
+    lines += keySignals[tier]?.hlsTags ?? []
     lines.append(
       #"#EXT-X-MAP:URI="\#(name)",BYTERANGE="\#(track.initialisation.count)@\#(track.initialisation.offset)""#)
     for entry in track.playlistEntries(isOfKeyFrames: isOfKeyFrames) {

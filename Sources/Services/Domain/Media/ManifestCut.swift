@@ -56,13 +56,12 @@ public struct ManifestCut {
         isReplaced = !isLeftOut
         return false
       }
-      if line.starts(with: "#EXT-X-I-FRAME-STREAM-INF:") { return plays(variant: line) }
+      if line.starts(with: "#EXT-X-I-FRAME-STREAM-INF:") { return allows(variant: line) && plays(variant: line) }
       guard line.starts(with: "#EXT-X-STREAM-INF:") else {
         return !isLeftOut || line.text.isEmpty || line.starts(with: "#")
       }
-      let sides = line["RESOLUTION"]?.split(separator: "x").compactMap { UInt16($0).map(Int.init) } ?? []
-      let isAllowed = sides.count != 2 || allows(PixelSize(sides[0], sides[1]))
-      isLeftOut = isReplaced || !isAllowed || !plays(variant: line) || closedGroups.contains(line["AUDIO"] ?? "")
+      let isOffered = allows(variant: line) && plays(variant: line)
+      isLeftOut = isReplaced || !isOffered || closedGroups.contains(line["AUDIO"] ?? "")
       isReplaced = false
       return !isLeftOut
     }
@@ -70,6 +69,11 @@ public struct ManifestCut {
     return kept.filter { line in
       !isAudio(line) || groups.contains(line["GROUP-ID"] ?? "") && !tooWide.contains { $0.text == line.text }
     }
+  }
+
+  private func allows(variant line: ManifestLine) -> Bool {
+    let sides = line["RESOLUTION"]?.split(separator: "x").compactMap { UInt16($0).map(Int.init) } ?? []
+    return sides.count != 2 || allows(PixelSize(sides[0], sides[1]))
   }
 
   private func plays(variant line: ManifestLine) -> Bool {
@@ -83,18 +87,34 @@ public struct ManifestCut {
   // MARK: DASH
 
   private func mpd(_ lines: [ManifestLine]) -> [ManifestLine] {
-    var kept = lines
-    for set in lines.elements("AdaptationSet").reversed() {
-      kept.replaceSubrange(set, with: adaptationSet(Array(lines[set])))
+    var kept: [ManifestLine] = []
+    var next = 0
+    // An alternate rendition may replace the first one of the next set.
+    var isReplaced = false
+    for set in lines.elements("AdaptationSet") where set.lowerBound >= next {
+      kept += lines[next..<set.lowerBound]
+      kept += adaptationSet(Array(lines[set]), isReplaced: &isReplaced)
+      next = set.upperBound
     }
-    return kept
+    return Self.switchingOnlyToPresentSets(kept + lines[next...])
+  }
+
+  private static func switchingOnlyToPresentSets(_ lines: [ManifestLine]) -> [ManifestLine] {
+    let present = lines.filter { $0.starts(with: "<AdaptationSet ") }.compactMap { $0["id"] }
+    return lines.compactMap { line in
+      guard line.starts(with: "<SupplementalProperty "), line["schemeIdUri"] == PublishedTitle.switchingScheme[...]
+      else { return line }
+      let ids = (line["value"] ?? "").split(separator: ",").filter(present.contains)
+      var line = line
+      line.set("value", to: ids.joined(separator: ","))
+      return ids.isEmpty ? nil : line
+    }
   }
 
   /// Empty if none of its representations is left.
-  private func adaptationSet(_ lines: [ManifestLine]) -> [ManifestLine] {
+  private func adaptationSet(_ lines: [ManifestLine], isReplaced: inout Bool) -> [ManifestLine] {
     var leftOut: [Range<Int>] = []
     var largest: PixelSize?
-    var isReplaced = false
     let range = lines.highRange
     for place in lines.elements("Representation") {
       let own = Array(lines[place])

@@ -6,8 +6,8 @@ import Base
 public struct ManifestTemplate {
   public enum Blank: Hashable, Sendable {
     case permit(PublishedFile)
-    /// The one in the manifest's own URL.
-    case pass
+    /// Those in the manifest's own URL.
+    case pass, viewer
     /// What admits a player to a track at a CDN.
     case cdnQuery(PublishedFile)
   }

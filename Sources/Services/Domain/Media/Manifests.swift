@@ -1,5 +1,7 @@
 // What both manifests are written from: the packed tracks under the names they are published by.
 
+import Base
+
 /// A published picture track.
 public struct PublishedVideo: Sendable {
   /// File name, relative to the manifest.
@@ -14,6 +16,8 @@ public struct PublishedVideo: Sendable {
     (coding, rung, twinOf) = (rendition.coding, rendition.rung, rendition.twinOf)
     self.track = track
   }
+
+  public var keyTier: KeyTier { KeyTier(video: rung.size) }
 }
 
 /// A published sound track.
@@ -29,10 +33,21 @@ public struct PublishedAudio: Sendable {
   }
 }
 
-/// The lines with which manifests tell how a title is encrypted.
-public struct KeySignals: Sendable {
+/// The lines with which manifests tell how a track is encrypted.
+public struct KeySignals: Equatable, Sendable {
   var dashDescriptors: [String] = []
   var hlsTags: [String] = []
+}
+
+extension KeySignals: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    for lines in [dashDescriptors, hlsTags] { writer.list(lines) { $0.lengthPrefixed($1) } }
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    dashDescriptors = try reader.list { reader throws(DecodeError) in try reader.lengthPrefixedString() }
+    hlsTags = try reader.list { reader throws(DecodeError) in try reader.lengthPrefixedString() }
+  }
 }
 
 /// A title's tracks; at least one video.
@@ -43,7 +58,7 @@ public struct PublishedTitle: Sendable {
   public var audios: [PublishedAudio]
   public var subtitles: [PublishedSubtitles] = []
   /// Empty where it is clear.
-  public var keySignals = KeySignals()
+  public var keySignals: [KeyTier: KeySignals] = [:]
 
   /// - Precondition: there is a video.
   public init(rate: Rational, videos: [PublishedVideo], audios: [PublishedAudio]) {

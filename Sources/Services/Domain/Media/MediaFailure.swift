@@ -54,7 +54,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case burnIn = "burn_in"
     /// A dub does not fit its title.
     case dub
-    /// A published title cannot get an `avc1` ladder.
+    /// A published title cannot get an `avc1` ladder or new keys.
     case conversion
 
     /// Whether every other try would meet the same.

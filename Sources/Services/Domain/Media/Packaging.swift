@@ -112,6 +112,21 @@ extension TrackFile {
     guard sampleCount == clear.frameCount, header.timescale == clear.header.timescale else {
       throw MediaFailure(.badOutput, "expected \(clear.frameCount) encrypted frames, found \(sampleCount)")
     }
+    return try packedAsItIs()
+  }
+
+  /// The same for what was made by decrypting a published track.
+  /// - Throws: `badOutput` where it has another length.
+  public func packed(asDecrypted published: PackedTrack) throws(MediaFailure) -> PackedTrack {
+    let packed = try packedAsItIs()
+    // A playlist rounds each segment's duration.
+    guard abs(packed.durationTicks - published.durationTicks) <= Int64(header.timescale) / 10 else {
+      throw MediaFailure(.badOutput, "a decrypted track has another length")
+    }
+    return packed
+  }
+
+  private func packedAsItIs() throws(MediaFailure) -> PackedTrack {
     // A picture's edit moves when frames are shown, and a sound's cuts its beginning off.
     let skipped: Int64 = if case .audio = header.kind { header.skippedTicks } else { 0 }
     let cuts = fragments.map { fragment in

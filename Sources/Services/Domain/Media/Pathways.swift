@@ -9,6 +9,8 @@ public struct Pathway: Equatable, Sendable {
   public static let originID = "origin"
   /// The query parameter that lists a playback's edges, with commas between.
   public static let parameter = "edges"
+  /// The query parameter with which a player may tell of its sources. It is in the URLs of manifests and of steering.
+  public static let viewerParameter = "viewer"
   public static let steeringPath = "/api/v1/steering"
   /// The ID of a CDN's pathway, and the query parameter with which a manifest's URL asks for it.
   public static let cdnID = "cdn"
@@ -32,6 +34,8 @@ public struct Pathway: Equatable, Sendable {
     return items.isEmpty ? "" : "?" + items.joined(separator: "&")
   }
 
+  public static func items(viewer: String?) -> [String] { viewer.map { ["\(viewerParameter)=\($0)"] } ?? [] }
+
   /// A steering manifest, for HLS and DASH.
   public static func steering(priority ids: [String], seconds: Int) -> JSON {
     let priority = JSON.array(ids.map(JSON.string))
@@ -39,6 +43,20 @@ public struct Pathway: Equatable, Sendable {
       "VERSION": .integer(1), "TTL": .integer(Int64(seconds)), "PATHWAY-PRIORITY": priority,
       "SERVICE-LOCATION-PRIORITY": priority,
     ])
+  }
+}
+
+public struct SteeringQuery {
+  /// Its IP address.
+  public let client: String
+  /// Where it asks next, without what the player or the steering adds.
+  public let url: String
+  public let parameter: (_ name: String) -> String?
+
+  public init(client: String, url: String, parameter: @escaping (_ name: String) -> String?) {
+    self.client = client
+    self.url = url
+    self.parameter = parameter
   }
 }
 
@@ -52,6 +70,14 @@ public protocol EdgeDirectory: AnyObject {
   func edges(listedIn list: String) -> [Pathway]
   /// The origins of all edges that this client may be given.
   func origins(for client: String) -> [String]
+  /// The value of `Pathway.viewerParameter`; nil while no reports are taken.
+  /// - Parameter topKilobits: the playback's highest bitrate.
+  func viewerToken(of userID: UUID, topKilobits: Int) -> String?
+  /// Whether the client's network has found the CDN slow.
+  func hasLeftCDN(_ client: String) -> Bool
+  /// A steering manifest that follows what this player and its network have reported.
+  /// - Parameter ids: the sources in their usual order, with the origin.
+  func steering(among ids: [String], seconds: Int, for request: SteeringQuery) -> JSON
 }
 
 /// Adds pathways to an MPD or a multivariant playlist.
@@ -64,19 +90,20 @@ public struct SteeredManifest: Equatable {
   ///   - origin: that of the node which serves the manifest.
   ///   - mediaOrigin: a CDN in front of it.
   ///   - pass: the one in the manifest's own URL.
-  public init(edges: [Pathway], origin: String, mediaOrigin: String? = nil, pass: String) {
+  ///   - viewer: the token in that URL.
+  public init(edges: [Pathway], origin: String, mediaOrigin: String? = nil, pass: String, viewer: String? = nil) {
     pathways = edges + [Pathway(id: Pathway.originID, origin: mediaOrigin ?? origin)]
-    steeringURL = origin + Pathway.steeringPath + Pathway.query(naming: edges)
+    steeringURL = origin + Pathway.steeringPath + Pathway.query(naming: edges, and: Pathway.items(viewer: viewer))
     self.pass = pass
   }
 
   /// For a multivariant playlist. The nodes serve the media playlists of both pathways, and those of the first name a
   /// CDN's segments.
-  public init(cdnBefore origin: String, pass: String) {
+  public init(cdnBefore origin: String, pass: String, viewer: String? = nil) {
     var cdn = Pathway(id: Pathway.cdnID, origin: origin)
     cdn.queryItem = Pathway.cdnQueryItem
     pathways = [cdn, Pathway(id: Pathway.originID, origin: origin)]
-    steeringURL = origin + Pathway.cdnSteeringPath
+    steeringURL = origin + Pathway.cdnSteeringPath + Pathway.query(naming: [], and: Pathway.items(viewer: viewer))
     self.pass = pass
   }
 

@@ -35,6 +35,8 @@ public struct Recipe: Hashable, Sendable {
   public var protection: Protection?
   /// Whose licences open it, where it is protected; none: ClearKey's.
   public var drmSystems: [DRMSystem] = []
+  /// The published one for a conversion, and the new one for a rekey. An encode finds its own when it encrypts.
+  public var keyGeneration: Int?
   /// About so much of the title is one worker's at a time.
   public var chunkSeconds = 20
   /// Integrated, by EBU R 128.
@@ -49,6 +51,10 @@ public struct Recipe: Hashable, Sendable {
   public var dub: AudioTrackName?
   /// Whether the source is the title's published video, which gets an `avc1` ladder.
   public var isConversion = false
+  /// It gives the published title the keys of `keyGeneration`.
+  public var isRekey = false
+  /// A rekey then revokes all earlier keys.
+  public var endsStreams = false
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
@@ -74,6 +80,21 @@ public struct Recipe: Hashable, Sendable {
   /// Those of `drmSystems` that play its scheme.
   public var licensers: [DRMSystem] { drmSystems.filter { protection.map($0.plays) ?? false } }
 
+  /// Nil unless it is protected.
+  public func keySet(of videoID: String) -> TitleKeySet? {
+    protection.map {
+      TitleKeySet(
+        videoID: videoID, scheme: $0, systems: licensers, generation: keyGeneration ?? TitleKeySet.singleKeyGeneration)
+    }
+  }
+
+  /// Nil makes it clear.
+  public mutating func encrypt(with keySet: TitleKeySet?) {
+    protection = keySet?.scheme
+    drmSystems = keySet?.systems ?? []
+    keyGeneration = keySet?.hasTiers == true ? keySet?.generation : nil
+  }
+
   public var json: JSON {
     .present([
       "profile": .string(profile.rawValue), "preset": .string(preset.rawValue),
@@ -86,7 +107,8 @@ public struct Recipe: Hashable, Sendable {
       "two_screens": true, "alternate_720p": true, "parallel": true,
       "audio_map": audioMap.map { .string($0.text) }, "single_size": true,
       "burn_subtitles": burntInStream.map { .integer(Int64($0)) }, "dub": dub.map { .string($0.name) },
-      "conversion": isConversion ? true : nil,
+      "conversion": isConversion ? true : nil, "key_generation": keyGeneration.map { .integer(Int64($0)) },
+      "rekey": isRekey ? true : nil, "end_streams": endsStreams ? true : nil,
     ])
   }
 
@@ -111,5 +133,8 @@ public struct Recipe: Hashable, Sendable {
     burntInStream = json["burn_subtitles"]?.integer.map(Int.init)
     dub = json["dub"]?.string.flatMap(AudioTrackName.init(name:))
     isConversion = json["conversion"]?.bool ?? false
+    isRekey = json["rekey"]?.bool ?? false
+    endsStreams = json["end_streams"]?.bool ?? false
+    keyGeneration = json["key_generation"]?.integer.map(Int.init)
   }
 }

@@ -47,6 +47,12 @@ public struct SegmentIndex: Sendable {
 
   /// Rounded up.
   public var seconds: Int64 { (ticks[ticks.count - 1] - ticks[0]) / Int64(timescale) + 1 }
+  /// From the track's encryption box (ISO/IEC 23001-7, 8.2). Nil if it is clear.
+  public var keyID: [UInt8]? {
+    initialization.firstRange(of: Array("tenc".utf8)).map {
+      Array(initialization[$0.upperBound...].dropFirst(8).prefix(16))
+    }
+  }
   /// For a cache of these.
   public var memoryBytes: Int { initialization.count + (offsets.count + ticks.count) * MemoryLayout<Int64>.size }
 

@@ -14,6 +14,10 @@ public struct StoredAudio: Sendable {
     self.channels = channels
     self.track = track
   }
+
+  public func replacing(file: String, track: PackedTrack) -> StoredAudio {
+    StoredAudio(file: file, format, channels: channels, track: track)
+  }
 }
 
 extension StoredAudio: ByteCodable {

@@ -33,14 +33,26 @@ public struct StoredManifests: Sendable {
         videos.append(try video(Array(set[place]), hdr: set.highRange, titleRate: rate))
       }
     }
-    guard let top = videos.first else { throw .badValue("the MPD's video") }
+    guard !videos.isEmpty else { throw .badValue("the MPD's video") }
     var title = PublishedTitle(rate: rate, videos: videos, audios: try audios(audioTracks))
     title.subtitles = try sets(of: "text").map(subtitles)
-    func lines(_ tag: String, in all: Lines) -> [String] { all.filter { $0.starts(with: tag) }.map { String($0.text) } }
-    title.keySignals = KeySignals(
-      dashDescriptors: lines("<ContentProtection ", in: videoSets[0]),
-      hlsTags: lines("#EXT-X-KEY:", in: playlists[top.name[...]] ?? []))
+    for video in videos where title.keySignals[video.keyTier] == nil {
+      title.keySignals[video.keyTier] = keySignals(ofTrack: video.name)
+    }
+    // A dub of a title without audio has the video's key, unless it brings its own.
+    title.keySignals[.audio] = keySignals(ofTrack: title.audios.first?.name ?? videos[0].name)
     return title
+  }
+
+  /// Nil if it is clear.
+  private func keySignals(ofTrack name: String) -> KeySignals? {
+    func lines(_ tag: String, in all: Lines?) -> [String] {
+      (all ?? []).filter { $0.starts(with: tag) }.map { String($0.text) }
+    }
+    let set = sets.first { $0.contains { $0.starts(with: "<BaseURL>\(name)<") } }
+    let signals = KeySignals(
+      dashDescriptors: lines("<ContentProtection ", in: set), hlsTags: lines("#EXT-X-KEY:", in: playlists[name[...]]))
+    return signals == KeySignals() ? nil : signals
   }
 
   private func sets(of type: Substring) -> [Lines] { sets.filter { $0[0]["contentType"] == type } }

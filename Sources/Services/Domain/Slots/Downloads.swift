@@ -79,14 +79,23 @@ public final class Downloads: DownloadSlots {
 
   /// When a playback's URLs expire at the latest, in seconds since 1970. 0 unless they are a current download's.
   func urlExpirySeconds(of playbackID: UUID) async throws -> Int64 {
+    guard let download = try await download(of: playbackID) else { return 0 }
+    return min(download.expiresMilliseconds, download.fetchUntilMilliseconds) / 1000
+  }
+
+  /// In seconds since 1970. Nil unless the playback's URLs are a current download's.
+  public func endSeconds(of playbackID: UUID) async throws -> Int64? {
+    try await download(of: playbackID).map { $0.expiresMilliseconds / 1000 }
+  }
+
+  private func download(of playbackID: UUID) async throws -> Download? {
     let rows = try await session.execute(
       "SELECT user_id, download_id FROM marquee.download_urls WHERE playback_id = ?", [.uuid(playbackID)])
-    guard let row = rows.first else { return 0 }
+    guard let row = rows.first else { return nil }
     let id: UUID = try row.required("download_id")
     let userID: UUID = try row.required("user_id")
     let stored = try await store.read(userID).downloads.filter { $0.id == id }
-    guard let download = try await rules.allowed(stored, of: userID).first else { return 0 }
-    return min(download.expiresMilliseconds, download.fetchUntilMilliseconds) / 1000
+    return try await rules.allowed(stored, of: userID).first
   }
 
   /// What the device that asks keeps by this id, also where its time has run out.

@@ -6,7 +6,7 @@ import Web
 public struct QualityReport: APIObject, Sendable {
   public struct Finding: APIObject, Sendable {
     public static let blank = Self(code: "", verdict: "", text: "")
-    var code: String
+    public var code: String
     public var verdict: String
     public var text: String
     public var atMilliseconds: Int64?

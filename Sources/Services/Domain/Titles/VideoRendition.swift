@@ -31,6 +31,7 @@ public struct VideoRendition: APIObject {
   public var vmaf: APIVerbatim<VMAF>?
   public var protection: String?
   public var drmSystems: [String]?
+  public var keyGeneration: Int?
 
   public mutating func list(_ field: inout APIFields) {
     field("bitrate", &bitrate, "In kbit/s.")
@@ -49,5 +50,6 @@ public struct VideoRendition: APIObject {
     field("vmaf", &vmaf, "Against the master. Absent for the fixed ladder, and if a conversion has encoded it again.")
     field("protection", &protection)
     field("drm_systems", &drmSystems)
+    field("key_generation", &keyGeneration, "Counts the title's sets of keys. Absent if all tracks have one key.")
   }
 }

@@ -6,8 +6,9 @@ import XML
 @testable import KeyServer
 
 @Suite struct CPIXTests {
-  private let document = CPIX(videoID: "film", scheme: .cbcs, systems: [.widevine, .fairplay])
-  private let keyID = Encryption.keyUUID(Encryption.keyName(of: "film", isLicensed: true))
+  private let document = CPIX(
+    keySet: TitleKeySet(videoID: "film", scheme: .cbcs, systems: [.widevine, .fairplay], generation: 0))
+  private var keyID: String { document.keySet.name().uuid }
   private static let box: [UInt8] = [0, 0, 0, 10] + Array("pssh".utf8) + [0xFB, 0xFF]
   private static let tag = #"#EXT-X-KEY:METHOD=SAMPLE-AES,URI="skd://film""#
 
@@ -30,7 +31,7 @@ import XML
 
   @Test func oneKeyIsAskedForEachSystem() throws {
     let asked = try XMLElement.root(of: Array(document.request.utf8)).all("DRMSystemList/DRMSystem")
-    #expect(asked.map(\.attributes) == document.systems.map { ["kid": keyID, "systemId": $0.id] })
+    #expect(asked.map(\.attributes) == document.keySet.systems.map { ["kid": keyID, "systemId": $0.id] })
   }
 
   @Test func eachSystemAsksForMediaAndMasterSignalling() throws {
@@ -41,19 +42,33 @@ import XML
 
   @Test func aProposedIVHoldsUnlessTheServerNamesAnother() throws {
     let without = Array(String(decoding: answer(), as: UTF8.self).replacing("explicitIV", with: "other").utf8)
-    #expect(try document.key(in: without).vector == nil && !document.request.contains("explicitIV"))
+    #expect(try document.keys(in: without)[0].vector == nil && !document.request.contains("explicitIV"))
     var proposing = document
-    proposing.proposesVector = true
-    let vector = try #require(try proposing.key(in: without).vector)
+    proposing.proposingVectors = document.names
+    let vector = try #require(try proposing.keys(in: without)[0].vector)
     let asked = try XMLElement.root(of: Array(proposing.request.utf8)).all("ContentKeyList/ContentKey")
     #expect(vector.count == 16 && asked.map { $0.attributes["explicitIV"] } == [Base64URL.padded(vector)])
-    #expect(try proposing.key(in: answer()).vector == [UInt8](repeating: 0xFF, count: 16))
+    #expect(try proposing.keys(in: answer())[0].vector == [UInt8](repeating: 0xFF, count: 16))
   }
 
   @Test func anAnswerGivesKeyAndSignals() throws {
     let ones = [UInt8](repeating: 0xFF, count: 16)
     let signals = [DRMSignal(.widevine, box: Self.box, hlsTag: nil), DRMSignal(.fairplay, box: [], hlsTag: Self.tag)]
-    #expect(try document.key(in: answer(tag: Self.tag + "\n")) == ContentKey(ones, vector: ones, signals: signals))
+    #expect(try document.keys(in: answer(tag: Self.tag + "\n")) == [ContentKey(ones, vector: ones, signals: signals)])
+  }
+
+  @Test func eachTierMustGetAKeyOfItsOwn() throws {
+    let tiered = CPIX(keySet: TitleKeySet(videoID: "film", scheme: .cenc, systems: [], generation: 1))
+    func answer(_ bytes: [UInt8]) -> [UInt8] {
+      let keys = zip(tiered.names, bytes).reversed().map { name, byte in
+        let value = "<PlainValue>\(Base64URL.padded(Array(repeating: byte, count: 16)))</PlainValue>"
+        return #"<ContentKey kid="\#(name.uuid)"><Data><Secret>\#(value)</Secret></Data></ContentKey>"#
+      }
+      return Array("<CPIX><ContentKeyList>\(keys.joined())</ContentKeyList></CPIX>".utf8)
+    }
+    #expect(try tiered.keys(in: answer([1, 2, 3, 4])).map(\.bytes[0]) == [1, 2, 3, 4])
+    #expect(throws: MediaFailure.self) { try tiered.keys(in: answer([1, 2, 3])) }
+    #expect(throws: MediaFailure.self) { try tiered.keys(in: answer([1, 2, 2, 4])) }
   }
 
   @Test func whatIsMissingOrWouldHarmAManifestIsRefused() {
@@ -61,6 +76,6 @@ import XML
       answer(key: 15), answer(vector: 0), answer(id: "another"), answer(box: Self.box + [0]), answer(box: []),
       answer(tag: Self.tag + "\nhttp://elsewhere/"), Array(answer().dropLast(9)),
     ]
-    for answer in answers { #expect(throws: MediaFailure.self) { try document.key(in: answer) } }
+    for answer in answers { #expect(throws: MediaFailure.self) { try document.keys(in: answer) } }
   }
 }

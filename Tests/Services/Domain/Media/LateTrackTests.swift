@@ -16,7 +16,7 @@ import Testing
 
   @Test func theManifestsOfATitleThatIsReadBackAreTheSame() throws {
     var title = try publishedTitle(channels: [6, 2])
-    title.keySignals = Encryption(.cenc, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16))).signals
+    title.keySignals = encryption(.cenc, generation: TitleKeySet.singleKeyGeneration).signals
     title.videos[0].twinOf = title.videos[1].rung
     title.setSubtitles(try #require(SubtitleTrack(name: "pt-br.sdh")), to: "text.webvtt")
     let described = title.audios.map {

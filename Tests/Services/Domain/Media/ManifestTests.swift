@@ -323,11 +323,10 @@ func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
 
   @Test func aKeyHasAnAddressAndIsNoFile() throws {
     var title = try publishedTitle()
-    title.keySignals = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16))).signals
+    let keys = encryption(.cbcs, generation: TitleKeySet.singleKeyGeneration)
+    title.keySignals = keys.signals
     let playlist = title.mediaPlaylist(of: title.videos[0])
-    #expect(
-      playlist.contains(Encryption.keyName(of: "film", isLicensed: false).name)
-        && PublishedFile.named(in: playlist).isEmpty)
+    #expect(playlist.contains(keys.keySet.name().fileName) && PublishedFile.named(in: playlist).isEmpty)
     #expect(!playlist.contains("0707") && !playlist.contains("BwcH"))
     let forBrowsers = Encryption.forBrowserKeys(playlist)
     #expect(forBrowsers.contains("org.w3.clearkey") && !forBrowsers.contains("identity"))

@@ -5,8 +5,6 @@ import Base
 import World
 
 public struct ConversionCommands: Sendable {
-  /// The header of the source and one of its fragments.
-  public static let segmentFile = "segment.mp4"
   public static var framesFile: String { EncodePlan.framesFile(Coding()) }
   /// The encoder's settings do not depend on a greater length.
   private static let maxPlannedFrames = 100
@@ -46,27 +44,14 @@ public struct ConversionCommands: Sendable {
   /// What one frame of the title takes in `framesFile`.
   public var frameBytes: Int64 { Int64(plan.frameBytes(Coding())) }
 
-  /// Decodes `segmentFile` into `framesFile`. AV1's synthetic grain is left out, because H.264 would have to code it.
+  /// Decodes `SegmentCommands.file` into `framesFile`. AV1's synthetic grain is left out, because H.264 would have
+  /// to code it.
   public func decode(frames: Int, _ encryption: Encryption?) -> ProcessCommand {
     let size = plan.rungs[0].size
     var output = ["-vf", "scale=\(size.width):\(size.height):flags=lanczos+accurate_rnd,format=yuv420p"]
     output += ["-fps_mode", "passthrough", "-threads", "1", "-f", "rawvideo", Self.framesFile]
-    return decodeSegment(to: output, encryption, cpuSeconds: 60 + frames * Int(frameBytes) / 1_000_000)
-  }
-
-  /// Decodes `segmentFile`, which may be audio, only for its errors.
-  public func trialDecode(_ encryption: Encryption?) -> ProcessCommand {
-    decodeSegment(to: ["-f", "null", "-"], encryption, cpuSeconds: 600)
-  }
-
-  private func decodeSegment(to output: [String], _ encryption: Encryption?, cpuSeconds: Int) -> ProcessCommand {
-    let input = TrackInput(tools, path: "\(directory)/\(Self.segmentFile)", key: encryption?.key.bytes)
-    // By default, the HEVC decoder skips an invalid slice without an error.
-    let arguments = tools.quietFFmpeg + ["-err_detect", "explode", "-export_side_data", "film_grain"]
-    var command = tools.command(
-      arguments + input.arguments + output, clip: directory, directory: directory, cpuSeconds: cpuSeconds)
-    command.standardInput = input.script
-    return command
+    let cpuSeconds = 60 + frames * Int(frameBytes) / 1_000_000
+    return SegmentCommands(tools, directory: directory).decode(to: output, encryption, cpuSeconds: cpuSeconds)
   }
 
   /// Encodes `framesFile` into `ShotCommands.encodeFile`.
