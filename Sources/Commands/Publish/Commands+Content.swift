@@ -87,7 +87,7 @@ extension Command {
         let titles = try client.publishedTitles()
         return CommandResult(.object(["titles": titles.apiJSON]), ContentText.titles(titles))
       },
-    ] + jobCommands + trackCommands + [ConvertCommand.command, shotsCommand]
+    ] + jobCommands + trackCommands + [ConvertCommand.command, RekeyCommand.command, shotsCommand]
   }
 
   private static func report(_ arguments: Arguments) throws -> CommandResult {
@@ -156,7 +156,7 @@ enum ContentText {
     let profile = job.recipe.profile ?? .perShot
     let words = [
       job.recipe.dub.map { "dub \($0)" } ?? "", job.recipe.isQuick == true ? "quick rendition" : "",
-      job.recipe.isConversion == true ? "conversion to avc1" : "",
+      job.recipe.isConversion == true ? "conversion to avc1" : "", job.recipe.isRekey == true ? "new keys" : "",
       profile == .perShot ? "" : profile.rawValue,
       job.recipe.protection ?? "", job.priority > 0 ? "priority \(job.priority)" : "", pace(job),
     ]

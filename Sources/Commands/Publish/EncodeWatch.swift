@@ -25,11 +25,12 @@ struct EncodeWatch {
   }
 
   /// - Parameter path: names the source in messages.
-  func wait(for job: String, encoding path: String) async throws {
+  @discardableResult
+  func wait(for job: String, encoding path: String) async throws -> EncodeJob {
     var percent = 0
     var lastReason: String?
     var busyDelay = RetryDelay()
-    _ = try await Poller(world, every: Self.pollInterval, patience: Self.patience).wait { () -> EncodeJob? in
+    return try await Poller(world, every: Self.pollInterval, patience: Self.patience).wait { () -> EncodeJob? in
       do {
         let found = try await JobRoutes.read.call(job).send("the job's state", through: client, world: world).value
         busyDelay.reset()
@@ -56,13 +57,14 @@ struct EncodeWatch {
     }
     if state == "failed" {
       let retry = "\n  Finished work is kept for a day. Once the cause is fixed, run marquee job retry \(job.id)"
-      let verb = job.recipe.isConversion == true ? "converted" : "encoded"
+      var verb = job.recipe.isConversion == true ? "converted" : "encoded"
+      if job.recipe.isRekey == true { verb = "rekeyed" }
       throw CommandFailure(
         "\(path) was not \(verb): \(job.reason ?? "no reason was given")" + (job.isRetryable == true ? retry : ""),
         status: APIClient.finalStatus)
     }
     if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }
-    if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
+    if ContentText.isOver(job), job.recipe.isRekey != true { ContentText.remarks(job).forEach(status.say) }
     if state == "held" {
       throw CommandFailure(
         "\(path) was encoded, but QC put it on hold. Correct what it has found, or publish this encode with\n"

@@ -44,13 +44,15 @@ final class Assembler {
     remarks += try await OutputAnalyser(packager).videoInspection().remarks
     let images = try await OutputAnalyser(packager).images()
     let thumbnails = try await publishThumbnails(images, of: packager.title(videos, []))
-    let publisher = try await TrackPublisher(packager)
+    let keySet = try await attempt.retrying { try await context.keySet(forEncodeOf: job.videoID, by: plan.recipe) }
+    let publisher = TrackPublisher(attempt, try await attempt.encryption(with: keySet))
     let published = analysis.publishedRenditions(encodes.takes)
     for number in published {
-      videos[number] = try await publisher.publish(videos[number], by: Stage(.packaging, number))
+      let tier = KeyTier(video: plan.renditions[number].rung.size)
+      videos[number] = try await publisher.publish(videos[number], tier: tier, by: Stage(.packaging, number))
     }
     for number in keptAudio {
-      audios[number] = try await publisher.publish(audios[number], by: Stage(.audio, number))
+      audios[number] = try await publisher.publish(audios[number], tier: .audio, by: Stage(.audio, number))
     }
     var title = packager.title(videos, audios)
     title.videos = published.map { title.videos[$0] }
@@ -60,12 +62,12 @@ final class Assembler {
     title.subtitles = try await uploaded + publishEmbeddedSubtitles(except: notEmbedded)
     leaveOut(removed, of: &title)
     remarks += try await attempt.retrying { [title] in
-      try await NewCut(title, of: attempt)?.findings(recipe: plan.recipe) ?? []
+      try await NewCut(title, of: attempt)?.findings(keySet: keySet) ?? []
     }
     var publication = publication(title)
     let manifests = try await writer.writeManifests(of: title)
     let (report, documents) = try await publishReport(thumbnails.layout, sheets: images.sheets)
-    publication.describe(title, plan, manifests: manifests, report: report, documents: documents)
+    publication.describe(title, plan, keySet: keySet, manifests: manifests, report: report, documents: documents)
     publication.uploadedSubtitles = uploaded.map(\.track)
     publication.trickPlayPath = thumbnails.files.last?.name
     let texts = title.subtitles.compactMap { PublishedFile(name: $0.name) }

@@ -68,6 +68,7 @@ struct AssignCore: Core {
     count(jobs)
     var directives: [AssignDirective] = []
     let running = Set(jobs.filter { !$0.isOver && !$0.isPaused }.map(\.id))
+    let rekeyed = Set(jobs.filter(\.recipe.isRekey).map(\.videoID))
     for job in jobs.sorted(by: { ($1.priority, $0.createdAt, $0.id) < ($0.priority, $1.createdAt, $1.id) }) {
       if job.isOver {
         directives.append(.close(job: job.id))
@@ -77,6 +78,7 @@ struct AssignCore: Core {
       // The quick encode gets the CPU first, and the two do not publish at the same moment.
       if let quick = job.quickJob, running.contains(quick.id) { continue }
       if job.recipe.dub != nil, jobs.contains(where: { Self.isAwaited($0, byDub: job) }) { continue }
+      if rekeyed.contains(job.videoID), jobs.contains(where: { Self.excludes($0, later: job) }) { continue }
       for task in job.dueTasks where !job.isPaused && isFree(task) { directives += next(task, of: job, draw) }
     }
     assertInvariants()
@@ -87,6 +89,12 @@ struct AssignCore: Core {
   private static func isAwaited(_ other: JobRecord, byDub job: JobRecord) -> Bool {
     other.videoID == job.videoID && other.createdAt < job.createdAt && !other.isOver && !other.recipe.isConversion
       && [nil, job.recipe.dub].contains(other.recipe.dub)
+  }
+
+  /// A title's keys are replaced between its other jobs, whose tracks would have the old ones.
+  private static func excludes(_ other: JobRecord, later job: JobRecord) -> Bool {
+    other.videoID == job.videoID && other.createdAt < job.createdAt && !other.isOver && !other.isPaused
+      && (other.recipe.isRekey || job.recipe.isRekey)
   }
 
   /// What a worker was given since it last said how much it has is seen in the tasks.

@@ -39,8 +39,8 @@ enum Outcome {
   case result(TaskResult)
   case title(Publication)
   case dub(Dub)
-  /// The title has its `avc1` ladder.
-  case conversion([Remark])
+  /// The published title has its new ladder or keys.
+  case rewritten([Remark])
 }
 
 /// An attempt under way. Loop-bound.

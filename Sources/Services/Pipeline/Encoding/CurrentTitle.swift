@@ -12,8 +12,8 @@ import World
 struct CurrentTitle {
   let row: EncodeRow
   let title: PublishedTitle
-  let protection: Recipe.Protection?
-  let drmSystems: [DRMSystem]
+  /// Nil for a clear title.
+  let keySet: TitleKeySet?
 
   /// Nil if it is not published.
   init?(_ videoID: String, _ context: EncodingContext) async throws {
@@ -30,9 +30,7 @@ struct CurrentTitle {
     title = try await context.world.workers.run { [playlists] in
       Result { try StoredManifests(mpd: mpd, mediaPlaylists: playlists).title(audioTracks: audioTracks) }
     }.get()
-    let top = try row.variants.first
-    protection = top?["protection"]?.string.flatMap(Recipe.Protection.init)
-    drmSystems = top?["drm_systems"]?.array?.compactMap { $0.string.flatMap(DRMSystem.init) } ?? []
+    keySet = TitleKeySet(of: videoID, variants: try row.variants)
   }
 
   /// Tells an editor why a title could not be read or changed.
@@ -48,10 +46,12 @@ struct CurrentTitle {
     return try await workers.run { AlignedSubtitles(stored, timecode: timecode, length: length) }
   }
 
-  var encryptionName: String { Self.encryptionName(protection, drmSystems) }
+  var encryptionName: String { Self.encryptionName(keySet) }
 
   /// The same for titles whose tracks are encrypted alike.
-  static func encryptionName(_ protection: Recipe.Protection?, _ systems: [DRMSystem]) -> String {
-    ([protection?.rawValue ?? "none"] + systems.map(\.rawValue)).joined(separator: " ")
+  static func encryptionName(_ keySet: TitleKeySet?) -> String {
+    guard let keySet else { return "none" }
+    let generation = keySet.hasTiers ? ["\(keySet.generation)"] : []
+    return ([keySet.scheme.rawValue] + keySet.systems.map(\.rawValue) + generation).joined(separator: " ")
   }
 }

@@ -25,13 +25,13 @@ struct DubEncoder {
       throw MediaFailure(.badOutput, "a dub has no video")
     }
     try await attempt.world.disk.makeDirectories(attempt.context.paths.media)
-    let publisher = try await TrackPublisher(packager)
+    let publisher = TrackPublisher(attempt, try await attempt.encryption(with: current.keySet))
     var tracks: [StoredAudio] = []
     var remarks = plan.remarks
     try await attempt.step(.encoding, 10...97)
     for (number, audio) in plan.audio.enumerated() {
       let clear = try await packager.audio(number)
-      let written = try await publisher.publish(clear, by: Stage(.audio, number))
+      let written = try await publisher.publish(clear, tier: .audio, by: Stage(.audio, number))
       tracks.append(StoredAudio(file: written.file.name, audio.format, channels: audio.channels, track: written.track))
       remarks += clear.remarks
       attempt.advance(to: 100 * tracks.count / plan.audio.count)
@@ -39,7 +39,8 @@ struct DubEncoder {
     for index in remarks.indices { remarks[index].text = TitleTrack.audio(name).findingPrefix + remarks[index].text }
     let dub = Dub(
       tracks: tracks, remarks: remarks, durationMicroseconds: current.title.durationMicroseconds,
-      encryptionName: current.encryptionName)
+      encryptionName: current.encryptionName,
+      keySignals: current.keySet?.hasTiers == true ? publisher.encryption?[.audio].signals : nil)
     _ = try await publisher.spread(dub.files)
     return dub
   }
@@ -51,8 +52,7 @@ struct DubEncoder {
     let streams = try await surveyor.streams(of: input, sizeBytes: attempt.source.sizeBytes(), countsPackets: false)
     let audio = try await surveyor.listTracks(try fit.source(ffprobe: streams), withVideo: false)
     var recipe = attempt.job.recipe
-    recipe.protection = current.protection
-    recipe.drmSystems = current.drmSystems
+    recipe.encrypt(with: current.keySet)
     let (survey, plan) = try await attempt.beside { [recipe] in Result { try fit.plan(audio, recipe) } }.get()
     let shots = fit.segments(in: plan).map { Shot(frames: $0, spatial: 0, temporal: 0, continues: false) }
     return Analysis(survey: survey, plan: plan, shots: shots, digests: shots.map { _ in 0 }, activePicture: nil)

@@ -28,6 +28,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case notHeld
   /// A later job has published its title.
   case outdated
+  /// What a job held has keys that were replaced since.
+  case replacedKeys
   /// What a job held has expired, or its nodes are members no more.
   case heldFilesGone
   /// The store did not do it.
@@ -66,11 +68,19 @@ extension EncodingFailure: ProblemConvertible {
     case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job that QC has held can be overruled.")
     case .outdated:
       Problem(409, "outdated", "A newer encode of this title is published", "To replace it, encode this source again.")
+    case .replacedKeys:
+      Problem(409, "keys-replaced", "The title's keys were replaced after this encode", "Encode the source again.")
     case .heldFilesGone:
       Problem(
         409, "held-gone", "The held encode is no longer available",
         "It is over 30 days old, or the nodes that stored it have left the cluster. Encode the source again.")
     case .store(let failure): failure.problem
     }
+  }
+}
+
+extension Problem {
+  static var noEncode: Problem {
+    Problem(404, "no-title", "No such title", "Use the ID of a film or an episode that has a published encode.")
   }
 }

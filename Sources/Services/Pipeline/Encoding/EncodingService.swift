@@ -39,7 +39,8 @@ public final class EncodingService: Service {
   private let interimReports: InterimReports
   private let holdings: Holdings
   private let trackUpdater: TrackUpdater
-  private let ladderReview: LadderReview
+  private let ladderReview: TitleReview
+  private let keyReview: TitleReview
   private let detection: DetectionJob
   private let options: EncodingOptions
   private let isExposed: Bool
@@ -50,16 +51,16 @@ public final class EncodingService: Service {
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
-    shelf: Shelf, version: CatalogVersion, takeStill: @escaping TakeStill, isExposed: Bool,
-    editTitle: @escaping EditTitle
+    shelf: Shelf, version: CatalogVersion, featureLevel: @escaping () -> FeatureLevel, takeStill: @escaping TakeStill,
+    isExposed: Bool, editTitle: @escaping EditTitle
   ) {
     self.options = options
     self.isExposed = isExposed
     self.editTitle = editTitle
     context = EncodingContext(
       session: session, world: world, directory: directory, localHostID: localHostID, files: files,
-      sharedFiles: sharedFiles, options: options,
-      keyServer: keyServer, logger: logger, shelf: shelf, version: version, takeStill: takeStill)
+      sharedFiles: sharedFiles, options: options, keyServer: keyServer, logger: logger, shelf: shelf, version: version,
+      featureLevel: featureLevel, takeStill: takeStill)
     let store = context.store
     uploads = UploadSweeper(context)
     scheduler = JobScheduler(context, uploads: uploads)
@@ -71,13 +72,20 @@ public final class EncodingService: Service {
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: context.copies,
       files: files, store: store, logger: logger)
     trackUpdater = TrackUpdater(context)
-    ladderReview = LadderReview(context)
+    ladderReview = TitleReview(
+      .withoutAVC1(context), subject: "video", fault: "no avc1 ladder, and may not play on every device",
+      command: "marquee convert --all")
+    keyReview = TitleReview(
+      .encrypted(context, onlyWithoutTiers: true), subject: "keys",
+      fault: "one key, with which every plan can decrypt every resolution", command: "marquee rekey --without-tiers")
     detection = DetectionJob(context, threads: worker.threads)
     upkeep = Upkeep(context)
   }
 
   /// What overruling QC would publish; nil unless the job is held.
   public func heldEncode(of id: UUID) async throws -> (any PublishedEncode)? { try await manager.heldEncode(of: id) }
+
+  public var revokedKeys: RevokedKeys { context.revokedKeys }
 
   // MARK: Rounds
 
@@ -142,6 +150,7 @@ public final class EncodingService: Service {
       BackgroundJob("sweep_encode_pieces", every: Self.failurePause, acceptsOneReplica: true) { _ in
         try await self.context.pieces.sweep()
       },
+      context.revokedKeys.job,
     ]
   }
 
@@ -177,7 +186,7 @@ public final class EncodingService: Service {
       editTitle: editTitle)
     return jobs.routes + [interimReports.route] + inbox.routes
       + context.subtitles.routes + TrackRoutes(context: context).routes + MarkerRoutes(context: context).routes
-      + conversions
+      + conversions + RekeyRoutes(context: context, manager: manager).routes
   }
 
   public var gauges: [ServiceGauge] {
@@ -207,10 +216,13 @@ public final class EncodingService: Service {
   public static var tables: [ServiceTable] {
     let markers = DetectionStore.tables + [DetectionQueue.table, DetectionJob.leases]
     return [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TrackChanges.tables
-      + TitleKeys.tables + markers
+      + TitleKeys.tables + [RevokedKeys.table] + markers
   }
 
-  public func review() async { await ladderReview.refresh() }
+  public func review() async {
+    let canRekey = context.featureLevel().allows(.keyTiers)
+    await TitleReview.refresh([ladderReview] + (canRekey ? [keyReview] : []), in: world)
+  }
 
   public var findings: [ServiceFinding] {
     var findings: [ServiceFinding] = []
@@ -227,7 +239,7 @@ public final class EncodingService: Service {
     } else if let problem = context.tools.check.packagerProblem {
       findings.append(ServiceFinding("encrypting titles", problem, remedy: ToolCheck.remedy))
     }
-    return findings + ladderReview.findings
+    return findings + keyReview.findings + ladderReview.findings
   }
 
   /// The oldest open jobs of each shard.

@@ -110,12 +110,13 @@ final class JobManager {
   }
 
   /// Publishes what a job holds, and keeps who has said so and why.
-  /// - Throws: `noJob`, `notHeld`, `outdated`, `heldFilesGone`, and what the store does.
+  /// - Throws: `noJob`, `notHeld`, `outdated`, `heldFilesGone`, `replacedKeys`, and what the store does.
   func overrule(_ id: UUID, by editor: String, reason: String) async throws -> JobRecord {
     let job = try await job(id)
     guard job.state == .held else { throw EncodingFailure.notHeld }
     guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }
     guard var publication = try await store.held(by: job) else { throw EncodingFailure.heldFilesGone }
+    guard try await !context.hasReplacedKeys(publication) else { throw EncodingFailure.replacedKeys }
     let staying = context.directory.members().filter { !$0.isLeaving }.map(\.hostID)
     publication.holders = publication.holders.filter(staying.contains)
     guard !publication.holders.isEmpty else { throw EncodingFailure.heldFilesGone }

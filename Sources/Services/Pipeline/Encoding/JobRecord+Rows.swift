@@ -20,7 +20,7 @@ extension JobRecord {
       recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null), plan: JobPlan(recipe: recipe),
       priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
       givenUp: try row.optional("given_up"))
-    if self.recipe.isConversion { source = StoredSource(location: .published) }
+    if self.recipe.isConversion || self.recipe.isRekey { source = StoredSource(location: .published) }
     try addTasks(in: rows)
   }
 

@@ -31,8 +31,8 @@ struct NewCut {
     oldMilliseconds = length
   }
 
-  func findings(recipe: Recipe) async throws -> [Remark] {
-    let dubs = try await lostDubs(encryptionName: CurrentTitle.encryptionName(recipe.protection, recipe.licensers))
+  func findings(keySet: TitleKeySet?) async throws -> [Remark] {
+    let dubs = try await lostDubs(encryptionName: CurrentTitle.encryptionName(keySet))
     guard abs(title.durationMicroseconds / 1000 - oldMilliseconds) > Self.slackMilliseconds else { return dubs }
     let reason =
       "may not fit the new cut, because the length has changed from \(clockText(microseconds: oldMilliseconds * 1000))"

@@ -85,7 +85,8 @@ extension Publication: APIObject {
 extension Publication {
   /// - Parameter documents: the report as JSON and as a page.
   mutating func describe(
-    _ title: PublishedTitle, _ plan: EncodePlan, manifests: WrittenManifests, report: Report, documents: [PublishedFile]
+    _ title: PublishedTitle, _ plan: EncodePlan, keySet: TitleKeySet?, manifests: WrittenManifests, report: Report,
+    documents: [PublishedFile]
   ) {
     let recipe = plan.recipe
     dashPath = manifests.dash.name
@@ -112,6 +113,7 @@ extension Publication {
         rendition.vmaf = report.vmaf(ofRung: number).map { APIVerbatim($0) }
         rendition.protection = recipe.protection?.rawValue
         rendition.drmSystems = recipe.licensers.isEmpty ? nil : recipe.licensers.map(\.rawValue)
+        rendition.keyGeneration = keySet?.hasTiers == true ? keySet?.generation : nil
         return rendition.json
       })
     audioTracks = title.audioTracksJSON

@@ -26,6 +26,7 @@ public struct RecipeSettings: APIObject, Sendable {
   public var burntInStream: Int?
   public var dub: String?
   public var isConversion: Bool?
+  public var isRekey: Bool?
 
   public mutating func list(_ field: inout APIFields) {
     field("profile", &profile)
@@ -70,6 +71,7 @@ public struct RecipeSettings: APIObject, Sendable {
       return track.name
     }
     field("conversion", &isConversion, "This job gives a published title an avc1 ladder.", presence: .responseOnly)
+    field("rekey", &isRekey, "This job gives a published title new keys.", presence: .responseOnly)
     field("drm_systems", &drmSystems, presence: .responseOnly)
     field("chunk_seconds", &chunkSeconds, presence: .responseOnly)
     field("loudness_lufs", &loudnessLUFS, presence: .responseOnly)

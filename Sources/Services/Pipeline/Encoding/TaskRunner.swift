@@ -15,6 +15,9 @@ struct TaskRunner {
 
   func run() async throws -> Outcome {
     if job.recipe.isConversion { return try await ConversionRunner(attempt: attempt).run() }
+    if job.recipe.isRekey, let generation = job.recipe.keyGeneration {
+      return try await RekeyRunner(attempt, generation: generation).run()
+    }
     if let name = job.recipe.dub { return .dub(try await DubEncoder(attempt: attempt, name: name).dub()) }
     guard attempt.assignment.task.number > 0 else { return try await begin() }
     let kind = attempt.stage.kind

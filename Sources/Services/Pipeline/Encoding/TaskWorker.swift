@@ -170,6 +170,9 @@ final class TaskWorker {
       // Its last heartbeat may be a while ago. And jobs overtake one another: the later one's title stays.
       if try await store.job(job.id)?.state == .cancelled { return }
       if try await store.isOutdated(job) { return try await scheduler.fail(task, MediaFailure(.outdated)) }
+      if try await context.hasReplacedKeys(publication) {
+        return try await store.release(task, MediaFailure(.storeFailed, "the title's keys were replaced meanwhile"))
+      }
       try await store.publish(publication, task)
       logger.info("title published", ["job": job.id.description, "video": publication.dashPath])
       await uploads.remove(usedBy: job)
@@ -178,9 +181,10 @@ final class TaskWorker {
       try await context.trackChanges.put(dub, as: name, of: job.videoID, byJob: job.id)
       try await store.complete(task, quality: QualityReport(dub.remarks).json)
       await uploads.remove(usedBy: job)
-    case .success(.conversion(let remarks)):
+    case .success(.rewritten(let remarks)):
       try await store.complete(task, quality: QualityReport(remarks).json)
-      logger.info("title converted", ["job": job.id.description, "video": job.videoID])
+      logger.info(
+        job.recipe.isRekey ? "title rekeyed" : "title converted", ["job": job.id.description, "video": job.videoID])
     case .failure(let failure):
       logger.warning("encode attempt failed", ["task": task.description, "reason": "\(failure)"])
       // What became of the task since is not this attempt's to undo.

@@ -176,6 +176,26 @@ final class TrackChanges {
     return (bytes.isEmpty ? nil : try bytes.withReader { try Dub(from: &$0) }, try row.required("written_at"))
   }
 
+  func dubs(of videoID: String) async throws -> [(name: AudioTrackName, dub: Dub, writtenAt: Int64)] {
+    let rows = try await session.execute(
+      "SELECT track, dub, WRITETIME(dub) AS written_at FROM marquee.dubs WHERE video_id = ?", [.text(videoID)])
+    return try rows.compactMap { row in
+      let bytes = try (row.required("dub") as Blob).bytes
+      guard !bytes.isEmpty, let name = AudioTrackName(name: try row.required("track")) else { return nil }
+      return (name, try bytes.withReader { try Dub(from: &$0) }, try row.required("written_at"))
+    }
+  }
+
+  /// Gives the stored dubs the tracks that the title has now, so that a later encode can keep them.
+  func rekeyDubs(of videoID: String, like current: CurrentTitle) async throws {
+    for (name, dub, writtenAt) in try await dubs(of: videoID) {
+      guard let rekeyed = dub.rekeyed(as: name, in: current) else { continue }
+      let content = SimpleStatement(Self.insertDub, [.text(videoID), .text(name.name), .blob(rekeyed.encoded)])
+      // A removal or another dub that came since stays.
+      _ = try await session.execute(content, timestampMicroseconds: writtenAt + 1)
+    }
+  }
+
   // MARK: The title's row
 
   /// A change that was made to an older row would be lost, so this needs a quorum.
@@ -186,7 +206,7 @@ final class TrackChanges {
   }
 
   /// Writes just after the row that was read, so that an encode that was published meanwhile wins. If two nodes update
-  /// one row, the one that has seen more changes wins. A conversion counts none, and so loses against any change.
+  /// one row, the one that has seen more changes wins. A rewrite counts none, and so loses against any change.
   func update(_ row: EncodeRow, with statement: SimpleStatement, changeCount: Int) async throws(QueryFailure) {
     let timestamp = (try row.writtenAtMicroseconds ?? 0) + Int64(1 + changeCount)
     _ = try await session.execute(statement, timestampMicroseconds: timestamp)

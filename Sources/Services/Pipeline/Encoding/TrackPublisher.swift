@@ -1,44 +1,24 @@
 // Moves an attempt's tracks among the published files, encrypted if the title is, and copies those to other nodes.
 
 import Base
-import KeyServer
 import Media
 import World
 
 /// Loop-bound.
 final class TrackPublisher {
   /// Nil for a clear title.
-  let encryption: Encryption?
+  let encryption: TitleEncryption?
   private let attempt: Attempt
   /// Two tracks with the same content are one file.
   private var published: [PublishedFile: WrittenTrack] = [:]
   private var context: EncodingContext { attempt.context }
 
-  init(_ attempt: Attempt, _ encryption: Encryption?) {
+  init(_ attempt: Attempt, _ encryption: TitleEncryption?) {
     self.attempt = attempt
     self.encryption = encryption
   }
 
-  init(_ packager: TrackPackager) async throws {
-    attempt = packager.attempt
-    encryption = try await Self.encryption(packager.plan.recipe, packager.attempt)
-  }
-
-  static func encryption(_ recipe: Recipe, _ attempt: Attempt) async throws -> Encryption? {
-    guard let scheme = recipe.protection else { return nil }
-    let context = attempt.context
-    let videoID = attempt.job.videoID
-    guard !recipe.licensers.isEmpty else {
-      let key = try await attempt.retrying { try await context.keys.key(of: videoID) }
-      return Encryption(scheme, videoID: videoID, key: ContentKey(key))
-    }
-    guard let server = context.keyServer else { throw MediaFailure(.keyServerFailed, "\(KeyServer.Failure.unknown)") }
-    try await attempt.retrying { try await context.keys.noteLicensedKey(of: videoID) }
-    let key = try await server.key(of: videoID, scheme, for: recipe.licensers)
-    return Encryption(scheme, videoID: videoID, key: key)
-  }
-
-  func publish(_ clear: WrittenTrack, by stage: Stage) async throws -> WrittenTrack {
+  func publish(_ clear: WrittenTrack, tier: KeyTier, by stage: Stage) async throws -> WrittenTrack {
     if let known = published[clear.file] { return known }
     let disk = attempt.world.disk
     var written = clear
@@ -46,7 +26,7 @@ final class TrackPublisher {
     if let encryption {
       let path = try attempt.absolute(attempt.directory)
       let output = "encrypted.mp4"
-      let command = encryption.command(
+      let command = encryption[tier].command(
         context.tools, directory: path, clear.track, from: name, digest: clear.file.sha256, to: output)
       try await attempt.run(command, path, for: .packaging)
       try await disk.remove("\(attempt.directory)/\(name)")

@@ -135,6 +135,7 @@ final class TrackUpdater {
       return leftOut(.look, "its files are gone; add it again")
     }
     draft.title.setAudio(name, to: dub.tracks.published(as: name))
+    if let signals = dub.keySignals { draft.title.keySignals[.audio] = signals }
     draft.quality.replaceFindings(startingWith: TitleTrack.audio(name).removalFinding.text, with: [])
     draft.files += dub.files
     return dub.remarks

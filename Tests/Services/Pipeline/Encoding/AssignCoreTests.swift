@@ -56,6 +56,15 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
     }
   }
 
+  @Test(arguments: [0, 1]) func aRekeyNeverRunsBesideItsTitlesOtherJobs(rekey: Int) {
+    var jobs = [job(1), job(2)]
+    jobs[1].videoID = jobs[0].videoID
+    jobs[rekey].recipe.isRekey = true
+    #expect(round(jobs, workers(("a", 0))) == [assign(task(1), "a")])
+    jobs[0].isPaused = true
+    #expect(round(jobs, workers(("a", 0))) == [assign(task(2), "a")])
+  }
+
   @Test func theLeastBusyGetsTheOldestJob() {
     #expect(
       round([job(2), job(1), job(3)], workers(("a", 1), ("b", 0))) == [

@@ -25,7 +25,7 @@ extension ConversionSource: ByteCodable {
 /// Loop-bound.
 struct ConversionAnalyser {
   let attempt: Attempt
-  let encryption: Encryption?
+  let encryption: TitleEncryption?
   private var reader: PublishedReader { PublishedReader(attempt: attempt) }
 
   /// Nil if the title had an `avc1` ladder when the job began.
@@ -37,16 +37,17 @@ struct ConversionAnalyser {
     let current = try await reader.title()
     guard !current.title.hasAVC1Ladder else { return nil }
     let recipe = attempt.job.recipe
-    guard current.protection == recipe.protection, current.drmSystems == recipe.drmSystems else {
-      throw MediaFailure(.outdated)
-    }
+    guard current.keySet == encryption?.keySet else { throw MediaFailure(.outdated) }
     var singleSize: Set<String> = []
     for video in current.title.firstLadder where try await hasSingleSize(video) { singleSize.insert(video.name) }
     let plan = ConversionPlan(current.title, singleSize: singleSize)
     guard plan.outputs.allSatisfy({ plan.isAligned($0.model.track) }) else {
       throw MediaFailure(.conversion, "its renditions have different segments; encode it again from its master")
     }
-    if encryption != nil { try await checkKey(of: current.title, plan) }
+    if encryption != nil {
+      try await KeyCheck(attempt: attempt, encryption: encryption).check(
+        [plan.source] + current.title.audios.prefix(1).map { $0 })
+    }
     var parts: [PublishedFile] = []
     for (number, segments) in plan.chunks(seconds: recipe.chunkSeconds).enumerated() {
       var part = try await reader.copy(segments: segments, of: plan.source, to: "part")
@@ -55,20 +56,6 @@ struct ConversionAnalyser {
       parts.append(part)
     }
     return ConversionSource(plan: plan, parts: parts)
-  }
-
-  /// Repackaging would not notice a wrong key, and the HEVC decoder often does not. Those of H.264 and AAC do.
-  private func checkKey(of title: PublishedTitle, _ plan: ConversionPlan) async throws {
-    let encoder = try SegmentEncoder(attempt, ConversionSource(plan: plan, parts: []), encryption)
-    var samples: [any PublishedTrack] = [plan.source]
-    if let audio = title.audios.first { samples.append(audio) }
-    for sample in samples {
-      // cbcs leaves very small frames clear.
-      let sizes = sample.track.segments.map(\.range.count)
-      let largest = sizes.indices.max { sizes[$0] < sizes[$1] } ?? 0
-      _ = try await reader.copy(segments: largest..<largest + 1, of: sample, to: ConversionCommands.segmentFile)
-      try await encoder.trialDecode()
-    }
   }
 
   private func hasSingleSize(_ video: PublishedVideo) async throws -> Bool {

@@ -18,7 +18,8 @@ struct ConversionPackager {
     let publisher = TrackPublisher(attempt, encoder.encryption)
     var tracks: [WrittenTrack] = []
     for output in plan.outputs.indices {
-      tracks.append(try await publisher.publish(try await video(output), by: Stage(.packaging, output)))
+      let tier = plan.outputs[output].model.keyTier
+      tracks.append(try await publisher.publish(try await video(output), tier: tier, by: Stage(.packaging, output)))
     }
     guard tracks.allSatisfy({ plan.isAligned($0.track) && $0.track.header.codec.hasPrefix("avc1") }) else {
       throw MediaFailure(.badOutput, "a converted rendition is not avc1 with the title's segments")
@@ -31,31 +32,17 @@ struct ConversionPackager {
     try await attempt.results.value(of: Stage(.packaging, output)) {
       let model = plan.outputs[output].model
       guard let pack = plan.encodedOutputs.firstIndex(of: output) else {
-        return try await TrackWriter(attempt: attempt).repack(clearCopy(of: model)) { try $0.repackagedAsAVC1() }
+        let clear = try await reader.clearCopy(of: model, encoder.encryption)
+        return try await TrackWriter(attempt: attempt).repack(clear) { try $0.repackagedAsAVC1() }
       }
       return try await join(pack: pack, model: model)
     }
   }
 
-  /// - Returns: its name in the attempt's directory.
-  private func clearCopy(of video: PublishedVideo) async throws -> String {
-    var name = "published.mp4"
-    _ = try await reader.copy(segments: video.track.segments.indices, of: video, to: name)
-    if let encryption = encoder.encryption {
-      let path = try attempt.absolute(attempt.directory)
-      let clear = "clear.mp4"
-      let command = encryption.decryptionCommand(attempt.tools, directory: path, video.track, from: name, to: clear)
-      try await attempt.run(command, path, for: .packaging)
-      try await disk.remove("\(attempt.directory)/\(name)")
-      name = clear
-    }
-    return name
-  }
-
   /// Nil unless it is H.264.
   private func clearTrack(of video: PublishedVideo) async throws -> (path: String, track: TrackFile)? {
     guard video.coding.codec == .h264 else { return nil }
-    let path = "\(attempt.directory)/" + (try await clearCopy(of: video))
+    let path = "\(attempt.directory)/" + (try await reader.clearCopy(of: video, encoder.encryption))
     let file = try await disk.open(path, .read)
     defer { file.close() }
     return (path, try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes)))

@@ -11,10 +11,10 @@ public struct ConversionRoutes {
   let context: EncodingContext
   let manager: JobManager
 
-  public static let list = Operation<NoContent, UnconvertedTitles>(
+  public static let list = Operation<NoContent, VideoIDPage>(
     .get, "/api/v1/unconverted-videos", access: .content, name: "unconvertedVideos",
     summary: "Lists the published titles that have no avc1 ladder. Each page checks up to 100 titles.",
-    query: [RouteField("after", .string, isRequired: false, "The last response's next_after.")],
+    query: [TitleScan.after],
     answers: [(200, "A page.")], priority: .browsing)
   public static let convert = Operation<NoContent, EncodeJob>(
     .post, "/api/v1/videos/{video_id}/conversion", access: .content, name: "convertVideo",
@@ -28,11 +28,7 @@ public struct ConversionRoutes {
 
   var routes: [Route] {
     [
-      Self.list.route { request, _ in
-        let last = try request.query.optional("after")?.text()
-        if let problem = last.flatMap({ VideoID.problem(with: $0) }) { throw Problem.badRequest(problem) }
-        return try await LadderScan(context: context).page(after: last)
-      },
+      Self.list.route { request, _ in try await TitleScan.withoutAVC1(context).page(for: request) },
       Self.convert.rawRoute {
         try await job($0.ids.time, converting: TrackRoutes.videoID(in: $0))?.accepted ?? WebResponse(204)
       },
@@ -42,21 +38,18 @@ public struct ConversionRoutes {
   /// Nil if there is nothing to convert.
   func job(_ id: UUID, converting videoID: String) async throws -> JobRecord? {
     guard let row = try await context.session.read(EncodeTable.read(.details, of: videoID)) else {
-      throw Problem(
-        404, "no-title", "No such title", "Use the ID of a film or an episode that has a published encode.")
+      throw Problem.noEncode
     }
-    guard try await LadderScan(context: context).lacksAVC1(row) else { return nil }
+    guard try await TitleScan.withoutAVC1(context).matches(row) else { return nil }
     let open = try await context.store.allOpenJobs(isExact: false)
     if let job = open?.first(where: { $0.videoID == videoID && $0.recipe.isConversion }) { return job }
-    let top = VideoRendition(response: try row.variants.first ?? .null)
     var recipe = manager.defaultRecipe
     // Published segments fit into a new rendition only if the encoder's settings are the same.
     if let id = try row.jobID, let original = try await context.store.job(id) { recipe.preset = original.recipe.preset }
     recipe.isConversion = true
     recipe.isQuickFirst = false
     recipe.codecs = [.h264]
-    recipe.protection = top.protection.flatMap(Recipe.Protection.init)
-    recipe.drmSystems = top.drmSystems?.compactMap(DRMSystem.init) ?? []
+    recipe.encrypt(with: TitleKeySet(of: videoID, variants: try row.variants))
     return try await manager.createJob(
       id, videoID: videoID, title: nil, uploadID: id, source: StoredSource(location: .published), recipe: recipe)
   }

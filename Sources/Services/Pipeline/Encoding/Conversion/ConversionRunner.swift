@@ -12,10 +12,10 @@ struct ConversionRunner {
     let stage = attempt.stage
     let isFirst = attempt.assignment.task.number == 0
     try await attempt.step(stage.kind.state(attempt.job.recipe), isFirst ? 0...0 : 0...97)
-    let encryption = try await TrackPublisher.encryption(attempt.job.recipe, attempt)
+    let encryption = try await attempt.encryption(with: attempt.job.recipe.keySet(of: attempt.job.videoID))
     // An earlier attempt may have published the ladder.
     guard let source = try await ConversionAnalyser(attempt: attempt, encryption: encryption).source() else {
-      return .conversion([])
+      return .rewritten([])
     }
     let encoder = try SegmentEncoder(attempt, source, encryption)
     let packager = ConversionPackager(encoder: encoder)
@@ -38,8 +38,19 @@ struct ConversionRunner {
       let track = try await packager.video(stage.index)
       return try await handOn(track, with: [track.file])
     default:
-      try await ConversionPublisher(attempt: attempt, plan: source.plan).publish(try await packager.publishedVideos())
-      return .conversion([source.plan.finding])
+      try await publish(try await packager.publishedVideos(), source.plan, keySet: encryption?.keySet)
+      return .rewritten([source.plan.finding])
+    }
+  }
+
+  private func publish(_ tracks: [WrittenTrack], _ plan: ConversionPlan, keySet: TitleKeySet?) async throws {
+    try await TitleRewriter(attempt: attempt).rewrite { current in
+      if current.title.firstLadder.map(\.name) == tracks.map(\.file.name) { return nil }
+      let variants = try current.row.variants
+      guard !current.title.hasAVC1Ladder, current.keySet == keySet,
+        let converted = RewrittenTitle(converting: current.title, variants: variants, plan: plan, tracks: tracks)
+      else { throw MediaFailure(.outdated) }
+      return converted
     }
   }
 

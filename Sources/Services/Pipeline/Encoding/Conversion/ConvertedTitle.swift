@@ -5,16 +5,14 @@ import Media
 import Titles
 import Web
 
-struct ConvertedTitle {
-  private(set) var title: PublishedTitle
-  private var renditions: [VideoRendition] = []
-
+extension RewrittenTitle {
   /// Nil if the plan was made for another encode.
   /// - Parameters:
   ///   - variants: the title's renditions, as its row has them.
   ///   - tracks: one for each of the plan's outputs.
-  init?(_ old: PublishedTitle, variants: [JSON], plan: ConversionPlan, tracks: [WrittenTrack]) {
-    title = old
+  init?(converting old: PublishedTitle, variants: [JSON], plan: ConversionPlan, tracks: [WrittenTrack]) {
+    self.init(
+      title: old, renditions: [], newFiles: tracks.map(\.file), finding: (ConversionPlan.findingPrefix, plan.finding))
     title.videos = []
     var remaining = Array(zip(old.videos, variants))[...]
     for (output, written) in zip(plan.outputs, tracks) {
@@ -39,15 +37,5 @@ struct ConvertedTitle {
       title.videos.append(video)
       renditions.append(VideoRendition(response: variant))
     }
-  }
-
-  /// For the title's row.
-  func variants(playlists: [PublishedFile]) -> JSON {
-    .array(
-      zip(renditions, playlists).map { rendition, playlist in
-        var rendition = rendition
-        rendition.manifestURL = MediaPath.published(playlist.name).text
-        return rendition.json
-      })
   }
 }

@@ -46,13 +46,13 @@ struct SegmentEncoder {
 
   let attempt: Attempt
   let source: ConversionSource
-  let encryption: Encryption?
+  let encryption: TitleEncryption?
   private let commands: ConversionCommands
   private let directory: String
   private var plan: ConversionPlan { source.plan }
   private var disk: any Disk { attempt.world.disk }
 
-  init(_ attempt: Attempt, _ source: ConversionSource, _ encryption: Encryption?) throws {
+  init(_ attempt: Attempt, _ source: ConversionSource, _ encryption: TitleEncryption?) throws {
     self.attempt = attempt
     self.source = source
     self.encryption = encryption
@@ -78,7 +78,7 @@ struct SegmentEncoder {
     for segment in segments {
       attempt.position = track.segments[segment].startTicks / track.timescale * 1_000_000
       fragment = FileRange(offset: fragment.end, count: track.segments[segment].fragment.count)
-      let input = try await NamedWriter("\(attempt.directory)/\(ConversionCommands.segmentFile)", on: disk)
+      let input = try await NamedWriter("\(attempt.directory)/\(SegmentCommands.file)", on: disk)
       for range in [track.initialisation, fragment] { try await input.append(range, of: part) }
       _ = try await input.finish(type: "mp4")
       try await decode(segment: segment)
@@ -95,33 +95,14 @@ struct SegmentEncoder {
     return chunk
   }
 
-  /// Throws unless `ConversionCommands.segmentFile` decodes without an error.
-  func trialDecode() async throws { try await runDecoder(commands.trialDecode(encryption)) }
-
   private func decode(segment: Int) async throws {
     let frames = plan.frames(inSegment: segment)
-    try await runDecoder(commands.decode(frames: frames, encryption))
+    let check = KeyCheck(attempt: attempt, encryption: encryption)
+    try await check.decode(commands.decode(frames: frames, encryption?[plan.source.keyTier]))
     let bytes = try await disk.status("\(attempt.directory)/\(ConversionCommands.framesFile)")?.sizeBytes ?? 0
     guard bytes == Int64(frames) * commands.frameBytes else {
-      throw undecodable("expected \(frames) frames, found \(bytes / commands.frameBytes)")
+      throw check.undecodable("expected \(frames) frames, found \(bytes / commands.frameBytes)")
     }
-  }
-
-  private func runDecoder(_ command: ProcessCommand) async throws {
-    var problem: String?
-    do throws(MediaFailure) {
-      problem = try await attempt.run(command, directory, for: .decoding).complaint
-    } catch {
-      guard error.blamesInput else { throw error }
-      problem = error.details
-    }
-    if let problem { throw undecodable(problem) }
-  }
-
-  private func undecodable(_ cause: String) -> MediaFailure {
-    let keyAdvice = attempt.job.recipe.licensers.isEmpty ? "" : "check that the key server still has its key, or "
-    return MediaFailure(
-      .conversion, "its published files cannot be decoded (\(cause)); \(keyAdvice)encode it again from its master")
   }
 
   private func encode(segment: Int, into pack: inout OpenPack) async throws {

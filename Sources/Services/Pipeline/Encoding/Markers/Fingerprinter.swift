@@ -2,7 +2,6 @@
 
 import Base
 import Intros
-import KeyServer
 import Media
 import MediaStore
 import Sessions
@@ -36,14 +35,14 @@ struct Fingerprinter {
     }
     // An encode that has replaced this one has its own entry in the queue.
     guard let current = try await CurrentTitle(videoID, context), try current.row.jobID == jobID,
-      let fingerprint = try await measure(current, videoID)
+      let fingerprint = try await measure(current)
     else { return nil }
     let bytes = try await world.workers.run { Self.bytes(of: fingerprint) }
     try await context.detections.put(fingerprint: bytes, of: videoID, encode: jobID)
     return Encode(jobID: jobID, fingerprint: fingerprint)
   }
 
-  private func measure(_ current: CurrentTitle, _ videoID: String) async throws -> EpisodeFingerprint? {
+  private func measure(_ current: CurrentTitle) async throws -> EpisodeFingerprint? {
     let audios = current.title.audios
     guard let audio = audios.first(where: \.plan.isDefault) ?? audios.first, let track = PublishedFile(name: audio.name)
     else { return nil }
@@ -53,7 +52,7 @@ struct Fingerprinter {
     try await world.disk.makeDirectories(directory)
     try await run(
       FingerprintCommand.command(
-        context.tools, track: world.disk.absolutePath(context.files.path(track)), key: key(of: current, videoID),
+        context.tools, track: world.disk.absolutePath(context.files.path(track)), key: audioKey(of: current),
         powersPerSecond: EpisodeFingerprint.levelsPerSecond, directory: world.disk.absolutePath(directory)))
     let hashes = try await contents(of: "\(directory)/\(FingerprintCommand.hashesFile)")
     let powers = try await contents(of: "\(directory)/\(FingerprintCommand.powersFile)")
@@ -77,11 +76,9 @@ struct Fingerprinter {
     try await world.disk.contents(of: path, maxBytes: FingerprintCommand.maxFileBytes) ?? []
   }
 
-  private func key(of current: CurrentTitle, _ videoID: String) async throws -> [UInt8]? {
-    guard let scheme = current.protection else { return nil }
-    guard !current.drmSystems.isEmpty else { return try await context.keys.key(of: videoID) }
-    guard let server = context.keyServer else { throw MediaFailure(.keyServerFailed, "\(KeyServer.Failure.unknown)") }
-    return try await server.key(of: videoID, scheme, for: current.drmSystems).bytes
+  private func audioKey(of current: CurrentTitle) async throws -> [UInt8]? {
+    guard let keySet = current.keySet else { return nil }
+    return try await context.encryption(with: keySet, stored: try await context.keys.make(keySet))[.audio].key.bytes
   }
 
   /// Empty if there is none, or it is too large.

@@ -1,5 +1,5 @@
-// Puts a conversion's renditions into the title as it is published now. The row keeps its job ID, to which markers and
-// later encodes refer.
+// Puts new tracks into a title as it is published now. The row keeps its job ID, to which markers and later encodes
+// refer.
 //
 // The write loses against every other write that it has not seen. If a track change has won, it is made again.
 
@@ -10,35 +10,43 @@ import Titles
 import Web
 import World
 
+struct RewrittenTitle {
+  var title: PublishedTitle
+  /// One for each video, as the row has them.
+  var renditions: [VideoRendition]
+  /// Those of its tracks that only this node has.
+  var newFiles: [PublishedFile]
+  /// It replaces the findings that begin with the prefix.
+  var finding: (prefix: String, remark: Remark)?
+}
+
 /// Loop-bound.
-struct ConversionPublisher {
+struct TitleRewriter {
   private static let maxWrites = 10
   private static let maxTrackWait = Duration.seconds(120)
 
   let attempt: Attempt
-  let plan: ConversionPlan
   private var context: EncodingContext { attempt.context }
   private var videoID: String { attempt.job.videoID }
   private var writer: MediaWriter { MediaWriter(context: context, scratch: attempt.directory) }
 
-  func publish(_ tracks: [WrittenTrack]) async throws {
-    try await attempt.step(.copying, 97...99)
-    let files = tracks.map(\.file)
-    try await writer.register(files)
-    var supplied: [String] = []
+  /// - Parameter change: returns nil once the title is as it should be.
+  func rewrite(_ change: (CurrentTitle) async throws -> RewrittenTitle?) async throws {
+    var supplied: (holders: [String], files: [PublishedFile]) = ([], [])
     for _ in 0..<Self.maxWrites {
       try await awaitTrackChanges()
       let current = try await PublishedReader(attempt: attempt).title()
-      if current.title.firstLadder.map(\.name) == files.map(\.name) { return }
-      guard !current.title.hasAVC1Ladder,
-        let converted = ConvertedTitle(current.title, variants: try current.row.variants, plan: plan, tracks: tracks)
-      else { throw MediaFailure(.outdated) }
+      guard let rewritten = try await change(current) else { return }
       let holders = try current.row.holders
-      if holders != supplied { try await context.copies.spread(files, to: holders) }
-      supplied = holders
-      try await write(converted, over: current.row)
+      try await attempt.step(.copying, 97...99)
+      if supplied != (holders, rewritten.newFiles) {
+        try await writer.register(rewritten.newFiles)
+        try await context.copies.spread(rewritten.newFiles, to: holders)
+        supplied = (holders, rewritten.newFiles)
+      }
+      try await write(rewritten, over: current.row)
     }
-    throw MediaFailure(.storeFailed, "the title's tracks keep changing; convert it when those changes are done")
+    throw MediaFailure(.storeFailed, "the title's tracks keep changing; try again when those changes are done")
   }
 
   /// A change stays queued until it is written. So once the queue is empty, none can still be based on an older row.
@@ -53,15 +61,20 @@ struct ConversionPublisher {
     }
   }
 
-  private func write(_ converted: ConvertedTitle, over row: EncodeRow) async throws {
-    let manifests = try await writer.writeManifests(of: converted.title)
+  private func write(_ rewritten: RewrittenTitle, over row: EncodeRow) async throws {
+    let manifests = try await writer.writeManifests(of: rewritten.title)
     try await writer.register(manifests.files)
     try await context.copies.spread(manifests.files, to: try row.holders)
     var quality = try row.quality.map { QualityReport(response: $0) } ?? .blank
-    quality.replaceFindings(startingWith: ConversionPlan.findingPrefix, with: [plan.finding])
+    if let (prefix, remark) = rewritten.finding { quality.replaceFindings(startingWith: prefix, with: [remark]) }
+    let variants = zip(rewritten.renditions, manifests.videoPlaylists).map { rendition, playlist in
+      var rendition = rendition
+      rendition.manifestURL = MediaPath.published(playlist.name).text
+      return rendition.json
+    }
     let statement = EncodeTable.set(
       manifests: ManifestURLs(dash: manifests.dash.name, hls: manifests.hls.name),
-      variants: converted.variants(playlists: manifests.videoPlaylists), audioTracks: .array(try row.audioTracks),
+      variants: .array(variants), audioTracks: .array(try row.audioTracks),
       subtitleTracks: .array(try row.subtitleTracks), quality: quality.json, of: videoID)
     // Its heartbeat notices a cancellation.
     try await attempt.step(.copying, 99...99)

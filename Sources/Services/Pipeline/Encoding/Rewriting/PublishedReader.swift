@@ -1,4 +1,4 @@
-// Reads the published title that a job converts. Files that this node lacks are fetched, and every range is verified.
+// Reads the published title that a job rewrites. Files that this node lacks are fetched, and every range is verified.
 
 import Base
 import Media
@@ -9,10 +9,14 @@ import World
 protocol PublishedTrack {
   var name: String { get }
   var track: PackedTrack { get }
+  var keyTier: KeyTier { get }
 }
 
 extension PublishedVideo: PublishedTrack {}
-extension PublishedAudio: PublishedTrack {}
+
+extension PublishedAudio: PublishedTrack {
+  var keyTier: KeyTier { .audio }
+}
 
 /// Loop-bound.
 struct PublishedReader {
@@ -42,6 +46,19 @@ struct PublishedReader {
       try await writer.append(range, of: try await open(published, checking: range))
     }
     return try await writer.finish(type: "mp4")
+  }
+
+  /// - Returns: its name in the attempt's directory.
+  func clearCopy(of published: any PublishedTrack, _ encryption: TitleEncryption?) async throws -> String {
+    let name = "published.mp4"
+    _ = try await copy(segments: published.track.segments.indices, of: published, to: name)
+    guard let encryption = encryption?[published.keyTier] else { return name }
+    let path = try attempt.absolute(attempt.directory)
+    let clear = "clear.mp4"
+    let command = encryption.decryptionCommand(attempt.tools, directory: path, published.track, from: name, to: clear)
+    try await attempt.run(command, path, for: .packaging)
+    try await attempt.world.disk.remove("\(attempt.directory)/\(name)")
+    return clear
   }
 
   private func open(_ published: any PublishedTrack, checking range: FileRange) async throws -> any DiskFile {
