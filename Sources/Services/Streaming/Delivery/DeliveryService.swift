@@ -26,7 +26,7 @@ public final class DeliveryService: Service {
   private let pieces: String
   private let licences: Licences
   private let gate: MediaGate
-  private let edges: (any EdgeDirectory)?
+  let edges: (any EdgeDirectory)?
   let parts: TrackParts
   private let startReader: StartDataReader
   public var startData: any StartDataSource { startReader }
@@ -36,6 +36,8 @@ public final class DeliveryService: Service {
   }
   /// Whether a file is refused to a CDN and to the edges.
   public var isBlocked: (PublishedFile) async throws -> Bool = { _ in false }
+  public var revokedKeyIDs: () async -> Set<[UInt8]> = { [] }
+  private lazy var revocations = Revocations(parts: parts) { [unowned self] in await revokedKeyIDs() }
 
   /// - Parameters:
   ///   - store: the published files.
@@ -94,7 +96,7 @@ public final class DeliveryService: Service {
       answers: [
         (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),
         (307, "For an edge that fills its cache: another node has the file."),
-        (403, "The URL is invalid or has expired, its stream may not go on, or its title was taken down."),
+        (403, "The URL is invalid or has expired, its stream may not go on, or its title was taken down or rekeyed."),
         (404, "No such file on this node."),
         (412, "If-Match does not match the file."), (416, "The range is outside the file."),
         (503, "The file is damaged and no intact copy is reachable, or the stream cannot be checked."),
@@ -172,6 +174,7 @@ public final class DeliveryService: Service {
 
   /// A cache that was purged must not get the title again.
   func checkCacheMayFetch(_ name: String) async throws {
+    try await revocations.check(name)
     guard let file = PublishedFile(name: name), try await isBlocked(file) else { return }
     throw Problem(
       403, "taken-down", "The title was taken down or deleted",
@@ -250,6 +253,7 @@ public final class DeliveryService: Service {
   private func admit(_ path: String) async throws -> MediaAddresses.Grant {
     let (grant, passEndsAt) = try addresses.verified(path)
     _ = try await gate.admit(grant, passEndsAt: passEndsAt)
+    try await revocations.check(String(grant.file.prefix { $0 != "/" }))
     return grant
   }
 

@@ -1,5 +1,5 @@
-// What stands at the address of a title's key. ClearKey's is handed out; a key server's never is, and a device's
-// challenge goes on to the server of its system.
+// What stands at the address of a title's keys. ClearKey's are handed out; a key server's never are, and a device's
+// challenge goes on to the server of its system. The URL's signed name says which keys the plan gets.
 
 import Base
 import Crypto
@@ -11,48 +11,56 @@ import World
 
 /// Loop-bound.
 public final class Licences {
-  /// Answers whose key has a name, or throws where it may not be had now. A key server's is empty.
-  public typealias FindKey = (PublishedFile) async throws -> (videoID: String, key: [UInt8])?
+  /// Returns the stored bytes of a whole set, or throws if they may not be had now. A key server's are empty.
+  public typealias FindKeys = (KeyName) async throws -> (videoID: String, keys: [UInt8])?
 
   static let maxChallengeBytes = 32 << 10
 
+  /// When the download ends that a playback belongs to, in seconds since 1970; nil for a stream.
+  public var downloadEndSeconds: (_ playback: UUID) async throws -> Int64? = { _ in nil }
   private let server: KeyServer?
-  private let findKey: FindKey
+  private let findKeys: FindKeys
   private let clock: any Clock
   /// By playback, so that no one of them takes the server from all others.
   private var rates = RequestRates(perSecond: 1, burstSeconds: 10)
 
-  public init(server: KeyServer?, clock: any Clock, findKey: @escaping FindKey) {
-    (self.server, self.clock, self.findKey) = (server, clock, findKey)
+  public init(server: KeyServer?, clock: any Clock, findKeys: @escaping FindKeys) {
+    self.server = server
+    self.clock = clock
+    self.findKeys = findKeys
   }
 
-  /// The key itself, as HLS has it; or FairPlay's certificate.
+  /// The key itself, as HLS has it, and of several the highest tier's; or FairPlay's certificate.
   func fetch(_ grant: MediaAddresses.Grant) async throws -> WebResponse {
-    let key = try await find(grant).key
-    return key.isEmpty ? try await ask(for: grant) { try await $0.certificate() } : Self.bytes(key)
+    let (name, _, stored) = try await find(grant)
+    if stored.isEmpty { return try await ask(for: grant) { try await $0.certificate() } }
+    guard let highest = name.keys.last else { throw Problem.notFound() }
+    return Self.bytes(highest.key(in: stored))
   }
 
-  /// ClearKey's answer is that of Encrypted Media Extensions, section 9.1: the title's one key, whichever are asked
-  /// for.
+  /// ClearKey's answer is that of Encrypted Media Extensions, section 9.1. It has all of the URL's keys, whichever are
+  /// asked for, so a player needs no further licence to switch renditions.
   func answer(_ challenge: [UInt8], of system: DRMSystem?, _ grant: MediaAddresses.Grant) async throws -> WebResponse {
-    let (name, videoID, key) = try await find(grant)
-    guard key.isEmpty == (system != nil) else { throw Self.otherSystem }
+    let (name, videoID, stored) = try await find(grant)
+    guard stored.isEmpty == (system != nil) else { throw Self.otherSystem }
     if let system {
-      return try await ask(for: grant) {
-        try await $0.licence(system, for: challenge, videoID: videoID, playback: grant.playback.description)
-      }
+      let end = try await downloadEndSeconds(grant.playback)
+      let terms = LicenceTerms(videoID: videoID, keys: name, grant: grant, downloadEndSeconds: end)
+      return try await ask(for: grant) { try await $0.licence(system, for: challenge, terms) }
     }
-    let id = Base64URL.encode(Encryption.keyID(name))
-    let entry = JSON.object(["kty": "oct", "kid": .string(id), "k": .string(Base64URL.encode(key))])
-    return WebResponse(json: .object(["keys": .array([entry]), "type": "temporary"]))
+    let entries = name.keys.map { key in
+      JSON.object([
+        "kty": "oct", "kid": .string(Base64URL.encode(key.id)), "k": .string(Base64URL.encode(key.key(in: stored))),
+      ])
+    }
+    return WebResponse(json: .object(["keys": .array(entries), "type": "temporary"]))
   }
 
-  private func find(_ grant: MediaAddresses.Grant) async throws -> (name: PublishedFile, videoID: String, key: [UInt8])
-  {
-    guard let name = PublishedFile(name: grant.file), name.type == PublishedFile.keyType,
-      let (videoID, key) = try await findKey(name)
-    else { throw Problem.notFound() }
-    return (name, videoID, key)
+  private func find(_ grant: MediaAddresses.Grant) async throws -> (name: KeyName, videoID: String, stored: [UInt8]) {
+    guard let name = KeyName(fileName: grant.file), let (videoID, stored) = try await findKeys(name.wholeSet) else {
+      throw Problem.notFound()
+    }
+    return (name, videoID, stored)
   }
 
   private func ask(for grant: MediaAddresses.Grant, _ question: (KeyServer) async throws -> [UInt8]) async throws

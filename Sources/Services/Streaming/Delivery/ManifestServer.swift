@@ -36,15 +36,19 @@ final class ManifestServer {
     let device: DeviceCapabilities
     let defaults: DefaultTracks
     let hasBrowserKeys: Bool
+    let hasViewer: Bool
 
     init(_ grant: MediaAddresses.Grant, _ head: RequestHead) {
       maxLines = grant.maxLines
       device = DeviceCapabilities { head.target.parameter($0) }
       defaults = DefaultTracks { head.target.parameter($0) }
       hasBrowserKeys = head.target.parameters.contains { "\($0.name)=\($0.value)" == Encryption.browserKeysQuery }
+      hasViewer = head.target.parameter(Pathway.viewerParameter) != nil
     }
 
-    var words: [String] { ["\(maxLines ?? 0) \(hasBrowserKeys)"] + device.queryItems + defaults.queryItems }
+    var words: [String] {
+      ["\(maxLines ?? 0) \(hasBrowserKeys) \(hasViewer)"] + device.queryItems + defaults.queryItems
+    }
   }
 
   private struct Key: Hashable {
@@ -123,6 +127,7 @@ final class ManifestServer {
     switch blank {
     case .permit(let file): return addresses.permit(MediaAddresses.Grant(file: file.name, playback: grant.playback))
     case .pass: return head.target.segments[1]
+    case .viewer: return head.target.parameter(Pathway.viewerParameter)?.percentEncoded ?? ""
     case .cdnQuery(let track):
       guard case .cdn(let cdn, _) = rewrite, let query = try? await cdn.query(for: track) else { throw NoSegments() }
       return manifest.type == "mpd" ? query.escapedForMarkup : query
@@ -141,13 +146,17 @@ final class ManifestServer {
     if let known = templates.get(key) { return known }
     let draft = ManifestTemplate.Draft(of: file)
     var text = draft.addressed(try await applying(options, to: stored))
+    let viewer = options.hasViewer ? draft.placeholder(for: .viewer) : nil
     switch rewrite {
     case nil: break
     case .edges(let edges, let origin, let mediaOrigin):
       let pass = draft.placeholder(for: .pass)
-      text = SteeredManifest(edges: edges, origin: origin, mediaOrigin: mediaOrigin, pass: pass).applied(to: text)
+      text = SteeredManifest(edges: edges, origin: origin, mediaOrigin: mediaOrigin, pass: pass, viewer: viewer)
+        .applied(to: text)
     case .cdn(let cdn, let origin):
-      do { text = try await cdn.rewritten(text, origin: origin, in: draft) } catch { throw NoSegments() }
+      do { text = try await cdn.rewritten(text, origin: origin, viewer: viewer, in: draft) } catch {
+        throw NoSegments()
+      }
     }
     let template = draft.template(of: text)
     templates.set(key, template, bytes: Int64(Self.entryOverheadBytes + key.memoryBytes + template.memoryBytes))

@@ -95,7 +95,10 @@ struct EditorsEncodes {
       dash: preview.address(encode.paths.dash, at: origin), hls: preview.address(encode.paths.hls, at: origin))
     encoding.variants = encode.variants.map { APIVerbatim(preview.addressed($0, at: origin)) }
     let drm = try DRM(encode.variants, of: encoding.videoID, for: [])
-    encoding.drm = drm?.access(hls: encode.paths.hls) { preview.address($0, at: origin) }.json
+    let access = drm?.access(hls: encode.paths.hls, hasAudio: !encoding.audioTracks.isEmpty, maxLines: nil) {
+      preview.address($0, at: origin)
+    }
+    encoding.drm = access?.json
     encoding.report = preview.report(encode.report, at: origin)
     return encoding
   }

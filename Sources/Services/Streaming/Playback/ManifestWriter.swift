@@ -42,7 +42,12 @@ final class ManifestWriter {
       subtitles: Self.tracks(encode.subtitleTracks))
     let selection = TrackSelection(from: tracks, grant.preferences ?? Preferences(), device)
     let pass = signer.pass(for: sessionID, grant.permit, lasting: lifetime)
-    let queryItems = device.queryItems + selection.defaults.queryItems + (edges.isEmpty ? pass.cdnQueryItems : [])
+    let cdn = edges.isEmpty && edgeDirectory?.hasLeftCDN(client.address) != true ? pass.cdnQueryItems : []
+    var queryItems = device.queryItems + selection.defaults.queryItems + cdn
+    if !edges.isEmpty || !cdn.isEmpty {
+      let top = video.first?.bitrate ?? 0
+      queryItems += Pathway.items(viewer: edgeDirectory?.viewerToken(of: client.profile.userID, topKilobits: top))
+    }
     func url(_ file: String) -> String {
       let isManifest = file == encode.dashPath || file == encode.hlsPath
       let query = isManifest ? Pathway.query(naming: edges, and: queryItems) : ""
@@ -58,7 +63,8 @@ final class ManifestWriter {
     manifest.preferences = grant.preferences
     manifest.trickPlay.url = encode.trickPlayPath.map(url)
     manifest.describe(grant.feature, chapters: encode.chapters, duration: encode.durationMilliseconds)
-    manifest.drm = drm?.access(hls: encode.hlsPath, url: url)
+    manifest.drm = drm?.access(
+      hls: encode.hlsPath, hasAudio: !encode.audioTracks.isEmpty, maxLines: grant.plan.limits.maxLines, url: url)
     manifest.otherOrigins = origins.others(of: encode.holders, reached).filter { $0 != origin }
     if !edges.isEmpty { manifest.edges = edges.map { Manifest.Edge(id: $0.id, origin: $0.origin) } }
     return manifest

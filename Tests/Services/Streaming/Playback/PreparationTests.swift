@@ -106,11 +106,23 @@ private final class OneTrack: StartDataSource {
     try play("e1")
     let before = slots.streams
     let files = try admitted(by: prepare())
-    let key = Encryption.keyName(of: "e2", isLicensed: false).name
+    let key = TitleKeySet(videoID: "e2", scheme: .cenc, systems: [], generation: 0).name().fileName
     #expect(files == ["\(OneTrack.file.name)/1.mp4", "\(OneTrack.file.name)/2.mp4", key])
     #expect(source.asked.map(\.admitsToTracks) == [false] && slots.streams == before)
     source.segments = 2
     #expect(try admitted(by: prepare()) == ["\(OneTrack.file.name)/1.mp4", key])
+  }
+
+  @Test func aPreparedEpisodesLicenceHasOnlyTheKeysOfThePlan() throws {
+    let variants = [(3840, 2160), (1280, 720)].map {
+      #"{"protection":"cenc","key_generation":1,"width":\#($0),"height":\#($1)}"#
+    }
+    try company.cql(
+      "UPDATE marquee.encodes SET variants = '[\(variants.joined(separator: ","))]' WHERE video_id = 'e2'")
+    try company.cql("UPDATE marquee.users SET subscription = 'basic' WHERE user_id = \(Company.id(1))")
+    try play("e1")
+    let name = try #require(try admitted(by: prepare()).last.flatMap { KeyName(fileName: $0) })
+    #expect(name.tiers == [.upTo720])
   }
 
   @Test func movingTheResumePositionOpensNoOtherSegments() throws {

@@ -35,9 +35,13 @@ final class CDNManifests {
   /// Leaves blanks for the pass and the signatures.
   /// - Parameter origin: the nodes' public one.
   /// - Throws: if a track's index cannot be read.
-  func rewritten(_ text: String, origin: String, in draft: ManifestTemplate.Draft) async throws -> String {
+  func rewritten(_ text: String, origin: String, viewer: String?, in draft: ManifestTemplate.Draft) async throws
+    -> String
+  {
     let pass = draft.placeholder(for: .pass)
-    if text.isMultivariantPlaylist { return SteeredManifest(cdnBefore: origin, pass: pass).applied(to: text) }
+    if text.isMultivariantPlaylist {
+      return SteeredManifest(cdnBefore: origin, pass: pass, viewer: viewer).applied(to: text)
+    }
     let manifest = SegmentedManifest(text)
     let files = manifest.files
     guard !files.isEmpty else { return text }

@@ -98,9 +98,13 @@ public final class CDNService: Service {
       .get, Pathway.cdnSteeringPath, access: .open, priority: .streaming, operation: "cdnSteering",
       summary: "Returns a content steering manifest for HLS. It has the CDN before the origin while the CDN works.",
       answers: [(200, "The steering manifest, as JSON.")], result: .file(["application/json"])
-    ) { _ in
+    ) { request in
+      let seconds = Self.steeringSeconds
       let ids = self.health.isUsable ? [Pathway.cdnID, Pathway.originID] : [Pathway.originID, Pathway.cdnID]
-      return WebResponse(json: Pathway.steering(priority: ids, seconds: Self.steeringSeconds))
+      let url = request.arrival.origin + Pathway.cdnSteeringPath
+      let asked = SteeringQuery(client: request.host, url: url, parameter: request.head.target.parameter)
+      let steered = self.health.isUsable ? self.delivery.edges?.steering(among: ids, seconds: seconds, for: asked) : nil
+      return WebResponse(json: steered ?? Pathway.steering(priority: ids, seconds: seconds))
     }
   }
 
