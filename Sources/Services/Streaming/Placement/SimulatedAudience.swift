@@ -94,7 +94,7 @@ struct SimulatedAudience {
 
 extension SeededGenerator {
   /// Between 0 and 1, and neither.
-  fileprivate mutating func uniform() -> Double { (Double(next() >> 12) + 0.5) / Double(1 << 52) }
+  mutating func uniform() -> Double { (Double(next() >> 12) + 0.5) / Double(1 << 52) }
 
   fileprivate mutating func logNormal(spread: Double) -> Double {
     exp(spread * (-2 * log(uniform())).squareRoot() * cos(2 * .pi * uniform()))

@@ -96,8 +96,14 @@ public struct Steering {
   ///   - title: its `Rendezvous.key`.
   ///   - playback: any number that differs between playbacks.
   ///   - admits: is given an edge's name.
-  public func choose(client: String, title: UInt64, playback: UInt64, admits: (String) -> Bool) -> [String] {
-    let matches = matches(for: client).filter { $0.edge.isServing && admits($0.edge.name) }
+  ///   - hasLeft: whether the client's network has left an edge. That counts only while another remains.
+  public func choose(
+    client: String, title: UInt64, playback: UInt64, admits: (String) -> Bool,
+    hasLeft: (String) -> Bool = { _ in false }
+  ) -> [String] {
+    let serving = matches(for: client).filter { $0.edge.isServing && admits($0.edge.name) }
+    let kept = serving.filter { !hasLeft($0.edge.name) }
+    let matches = kept.isEmpty ? serving : kept
     let siteHeadroom = Dictionary(matches.map { ($0.edge.siteKey, $0.edge.headroom) }, uniquingKeysWith: +)
     let ranked = matches.map { match in
       let edge = match.edge
