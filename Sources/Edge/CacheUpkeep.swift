@@ -16,7 +16,9 @@ final class CacheUpkeep {
   private var versions: [EdgeList: String] = [:]
   private var plan: [PlannedFiles.Item] = []
   /// Nil before the first list: nothing is purged then.
-  private var allowed: Set<UInt64>?
+  private var allowed: Set<UInt64>? {
+    didSet { cache.upstreams.allowed = allowed }
+  }
   private let cache: EdgeCache
   private let filler: Filler
   private let control: ControlLink

@@ -11,6 +11,7 @@ final class ChunkTransfer {
   private let range: Range<Int64>
   private let isFill: Bool
   private let health: EdgeHealth
+  private let timers: Timers
   private var target: (any DiskFile)?
   /// From the start of the chunk.
   private var checkedBytes: Int64 = 0
@@ -19,12 +20,13 @@ final class ChunkTransfer {
   private var isOver = false
   private var waiting: [() -> Void] = []
 
-  init(_ chunk: Chunk, of file: CachedFile, isFill: Bool, health: EdgeHealth) {
+  init(_ chunk: Chunk, of file: CachedFile, isFill: Bool, health: EdgeHealth, timers: Timers) {
     self.file = file
     self.chunk = chunk
     range = file.range(of: chunk)
     self.isFill = isFill
     self.health = health
+    self.timers = timers
   }
 
   var unwrittenBytes: Int64 { Int64(range.count) - writtenBytes }
@@ -47,7 +49,7 @@ final class ChunkTransfer {
       let target = try await store.create(chunk, of: file)
       self.target = target
       try await upstreams.ask(for: file.published) { upstream, request in
-        let outcome = await fetchRest(request, from: upstream.tier, with: upstreams.fetch)
+        let outcome = await fetchRest(request, from: upstream, with: upstreams.fetch)
         if let failure { throw failure }
         return outcome
       }
@@ -65,7 +67,10 @@ final class ChunkTransfer {
     wake()
   }
 
-  private func fetchRest(_ whole: FetchRequest, from tier: Tier, with fetch: any Fetch) async -> Upstreams.Outcome {
+  private func fetchRest(_ whole: FetchRequest, from upstream: Upstream, with fetch: any Fetch) async
+    -> Upstreams.Outcome
+  {
+    let tier = upstream.tier
     var request = whole
     request.headers = [FetchHeader("Range", "bytes=\(range.lowerBound + checkedBytes)-\(range.upperBound - 1)")]
     // A refusal has a body too.
@@ -73,6 +78,15 @@ final class ChunkTransfer {
     var unchecked: [UInt8] = []
     var isWrong = false
     var transfer: (any FetchTransfer)?
+    var isTooSlow = false
+    var bytesBefore = checkedBytes
+    let pace = upstream.maxBlockTime.map { time in
+      timers.every(time) { [self] in
+        isTooSlow = isTooSlow || checkedBytes == bytesBefore
+        bytesBefore = checkedBytes
+        if isTooSlow { transfer?.cancel() }
+      }
+    }
     let result: Result<FetchResponse, FetchFailure> = await suspend { resume in
       transfer = fetch.stream(
         request,
@@ -83,11 +97,13 @@ final class ChunkTransfer {
           if isWrong || failure != nil { transfer?.cancel() }
         }, completion: resume)
     }
+    pace?.stop()
     transfer = nil
     if checkedBytes == range.count {
       health.fetches[tier, default: 0] += 1
       return .done
     }
+    if isTooSlow, !isWrong { return .tooSlow }
     return isWrong || (try? result.get())?.isSuccess == true ? .wrongBytes : .incomplete(result)
   }
 

@@ -13,24 +13,25 @@ final class EdgeCache: ChunkSource {
 
   let store: ChunkStore
   let health: EdgeHealth
-  private let upstreams: Upstreams
-  private let spawner: Spawner
+  let upstreams: Upstreams
+  private let world: World
   private let lookups: SharedWork<PublishedFile, CachedFile>
   /// Files of which no chunk may be stored yet.
   private var looked = BoundedCache<PublishedFile, CachedFile>(capacity: 64)
   private var transfers: [Chunk: ChunkTransfer] = [:]
 
-  init(store: ChunkStore, upstreams: Upstreams, health: EdgeHealth, spawner: Spawner) {
+  init(store: ChunkStore, upstreams: Upstreams, health: EdgeHealth, world: World) {
     self.store = store
     self.upstreams = upstreams
     self.health = health
-    self.spawner = spawner
-    lookups = SharedWork(spawner: spawner)
+    self.world = world
+    lookups = SharedWork(spawner: world.spawner)
   }
 
   func fileInUse(_ key: UInt64) -> CachedFile? { store.fileInUse(key) }
 
   func file(_ published: PublishedFile, mayFetch: Bool) async throws -> CachedFile {
+    if fileInUse(published.cacheKey) == nil { try health.checkDiskAnswers() }
     if let stored = try await store.file(published.cacheKey) {
       guard stored.published.sha256 == published.sha256 else { throw EdgeFailure("another file has its cache key") }
       return stored
@@ -72,6 +73,7 @@ final class EdgeCache: ChunkSource {
 
   func piece(_ range: Range<Int64>, of file: CachedFile, mayFetch: Bool) async throws -> Piece {
     if let ready = readyPiece(range, of: file) { return ready }
+    try health.checkDiskAnswers()
     let chunk = file.chunk(at: range.lowerBound)
     while holds(chunk) {
       if let checked = try await store.check(chunk, of: file) { return hit(range, in: chunk, checked) }
@@ -96,9 +98,9 @@ final class EdgeCache: ChunkSource {
   private func transfer(_ chunk: Chunk, of file: CachedFile, isFill: Bool) throws -> ChunkTransfer {
     if let running = transfers[chunk] { return running }
     guard transfers.count < Self.maxTransfers else { throw FetchFailure.busy }
-    let transfer = ChunkTransfer(chunk, of: file, isFill: isFill, health: health)
+    let transfer = ChunkTransfer(chunk, of: file, isFill: isFill, health: health, timers: world.timers)
     transfers[chunk] = transfer
-    spawner.spawn { await transfer.run(into: self.store, from: self.upstreams) { self.transfers[chunk] = nil } }
+    world.spawner.spawn { await transfer.run(into: self.store, from: self.upstreams) { self.transfers[chunk] = nil } }
     return transfer
   }
 }

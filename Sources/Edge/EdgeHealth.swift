@@ -14,17 +14,21 @@ final class EdgeHealth {
   /// So many disk errors in a row take the edge out of steering for a while.
   private static let maxDiskErrors = 3
   private static let diskRest = Duration.seconds(30)
+  private static let maxDiskSilence = Duration.seconds(10)
+  private static let hungDisk = "its disk does not answer"
 
   var missedBytes: [Tier: Int64] = [:]
   var fillBytes: [Tier: Int64] = [:]
   var fetches: [Tier: Int64] = [:]
   var unreachableUpstreams = 0
+  var slowUpstreams = 0
   var purgedFiles = 0
   private var wrongAnswers = 0
   private var damagedChunks = 0
   private var diskErrors = 0
   private var diskErrorsInARow = 0
   private var lastDiskError: (text: String, at: Instant)?
+  private var diskAskedAt: Instant?
   private var lines = LineBound()
   private let clock: any Clock
   private let log: Logger
@@ -34,11 +38,20 @@ final class EdgeHealth {
     self.log = log
   }
 
+  private var isDiskHung: Bool { diskAskedAt.map { clock.now - $0 > Self.maxDiskSilence } ?? false }
+
   var diskTrouble: String? {
+    if isDiskHung { return Self.hungDisk }
     guard diskErrorsInARow >= Self.maxDiskErrors, let lastDiskError, clock.now - lastDiskError.at < Self.diskRest
     else { return nil }
     return "its disk fails: \(lastDiskError.text)"
   }
+
+  func checkDiskAnswers() throws { if isDiskHung { throw EdgeFailure(Self.hungDisk) } }
+
+  func diskAsked() { diskAskedAt = diskAskedAt ?? clock.now }
+
+  func diskAnswered() { diskAskedAt = nil }
 
   func diskWorked() { diskErrorsInARow = 0 }
 
@@ -82,6 +95,7 @@ final class EdgeHealth {
       ServiceGauge("edge_sent_bytes_total", sent, Int(served.playerBytes), label: ("to", "player")),
       ServiceGauge("edge_sent_bytes_total", sent, Int(served.peerBytes), label: ("to", "edge")),
       ServiceGauge("edge_upstream_failures_total", failed, unreachableUpstreams, label: ("cause", "no_answer")),
+      ServiceGauge("edge_upstream_failures_total", failed, slowUpstreams, label: ("cause", "slow")),
       ServiceGauge("edge_upstream_failures_total", failed, wrongAnswers, label: ("cause", "wrong_bytes")),
       ServiceGauge("edge_damaged_chunks_total", "Cached chunks that failed their checksums.", damagedChunks),
       ServiceGauge("edge_disk_errors_total", "Failed reads and writes of the cache.", diskErrors),

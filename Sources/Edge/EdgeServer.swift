@@ -2,6 +2,7 @@
 // loop, which has the cache and checks in. The others are `EdgeWorker`s.
 
 import Base
+import Crypto
 import Delivery
 import EdgeAPI
 import HTTPServer
@@ -26,7 +27,7 @@ public final class EdgeServer {
   private lazy var serving = MediaServing(
     cache: cache, streams: streams, terms: CurrentTerms(clock: world.clock),
     maxConnections: settings.connectionsPerLoop, world: world, log: log, key: fetchKey(at:), health: checkAvailable,
-    name: settings.name)
+    probe: answerProbe, name: settings.name)
   private var workers: [Inbox<EdgeWorker>] = []
   private var caller: Caller?
   private let transfers: any Fetch
@@ -37,6 +38,7 @@ public final class EdgeServer {
   private let control: ControlLink
   private let filler: Filler
   private let upkeep: CacheUpkeep
+  private let disk: DiskCheck
   private let jobs: JobRunner
   private var isStopping = false
   private var lastSent: (bytes: Int64, at: Instant)
@@ -58,12 +60,13 @@ public final class EdgeServer {
     cache = EdgeCache(
       store: ChunkStore(world: world, health: health),
       upstreams: Upstreams(fetch: transfers, control: control, health: health, clock: world.clock), health: health,
-      spawner: world.spawner)
+      world: world)
     let authority = NodeAuthority(
       control: control, fetch: transfers, entropy: world.entropy, graceSeconds: Int64(settings.outageGraceSeconds))
     streams = KnownStreams(authority: authority, world: world)
     filler = Filler(cache: cache, control: control, world: world)
     upkeep = CacheUpkeep(cache: cache, filler: filler, control: control, world: world)
+    disk = DiskCheck(health: health, world: world)
     jobs = JobRunner(world: world, session: nil) { _ in true }
     lastSent = (0, world.clock.now)
     world.jobs.logger = log
@@ -105,6 +108,7 @@ public final class EdgeServer {
       BackgroundJob("follow_lists", every: .seconds(1)) { _ in try await self.upkeep.followLists() },
       BackgroundJob("fit_capacity", every: .seconds(1)) { _ in try await self.upkeep.fitCapacity() },
       BackgroundJob("fill", every: .seconds(1)) { _ in try await self.filler.run() },
+      BackgroundJob("check_disk", every: .seconds(5)) { _ in _ = try await self.disk.block() },
       BackgroundJob("purge", every: .seconds(30)) { _ in try await self.upkeep.purge() },
       BackgroundJob("scrub", every: .seconds(86_400)) { _ in try await self.upkeep.scrub() },
     ])
@@ -183,6 +187,11 @@ public final class EdgeServer {
 
   func checkAvailable() throws {
     if let cause = whyUnavailable { throw Problem(503, "edge", "The edge takes no new players", cause) }
+  }
+
+  func answerProbe(_ nonce: String) async throws -> [UInt8] {
+    let salt = world.entropy.bytes(SealingKey.nonceBytes)
+    return EdgeProbe.answer(to: nonce, with: try await disk.block(), key: control.key, salt: salt)
   }
 
   private func report(_ served: ServedCounts) -> EdgeReport {

@@ -2,6 +2,7 @@
 
 import Base
 import Delivery
+import EdgeAPI
 import HTTPServer
 import Web
 import World
@@ -21,10 +22,12 @@ final class MediaServing {
   /// - Parameters:
   ///   - key: gets a content key from a node.
   ///   - health: throws unless players should be sent here.
+  ///   - probe: answers a node's probe.
   init(
     cache: any ChunkSource, streams: any StreamAdmission, terms: CurrentTerms, maxConnections: Int, world: World,
     log: Logger, key: @escaping (_ path: String) async throws -> FetchResponse,
-    health: @escaping () async throws -> Void, name: String
+    health: @escaping () async throws -> Void, probe: @escaping (_ nonce: String) async throws -> [UInt8],
+    name: String
   ) {
     media = EdgeMedia(cache: cache, gate: MediaGate(streams: streams), terms: terms, fetchKey: key)
     healthRoute = Route(
@@ -36,7 +39,24 @@ final class MediaServing {
       return WebResponse(json: .object(["status": "ok", "name": .string(name)]))
     }
     listener = Self.listener(
-      for: [media.route, healthRoute], audience: .everybody, maxConnections: maxConnections, world: world, log: log)
+      for: [media.route, healthRoute, Self.probeRoute(probe)], audience: .everybody, maxConnections: maxConnections,
+      world: world, log: log)
+  }
+
+  private static func probeRoute(_ answer: @escaping (_ nonce: String) async throws -> [UInt8]) -> Route {
+    Route(
+      .get, EdgeProbe.path, access: .open, priority: .cluster, operation: "probe",
+      summary: "Proves to a node that this URL leads to the edge, and that its disk works.",
+      answers: [(200, "The proof."), (503, "Its disk fails.")], result: .binary
+    ) { request in
+      let nonce = request.head.target.parameter(EdgeProbe.parameter)?.prefix(EdgeProbe.maxNonceBytes) ?? ""
+      guard let bytes = try? await answer(String(nonce)) else {
+        return Problem(503, "edge", "The edge's disk fails", "Its log has the cause.").response
+      }
+      var response = WebResponse(200, contentType: "application/octet-stream", bytes: bytes)
+      response.head.add("Cache-Control", "no-store")
+      return response
+    }
   }
 
   static func listener(

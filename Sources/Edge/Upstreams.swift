@@ -11,6 +11,8 @@ import World
 struct Upstream: Equatable {
   let origin: String
   let tier: Tier
+  /// If a block takes longer, the next upstream is asked.
+  var maxBlockTime: Duration?
 }
 
 /// Loop-bound.
@@ -18,14 +20,20 @@ final class Upstreams {
   enum Outcome {
     case done
     case wrongBytes
+    case tooSlow
     /// It did not bring all that was asked for.
     case incomplete(Result<FetchResponse, FetchFailure>)
   }
 
   /// One that did not answer is asked last for so long.
   private static let penalty = Duration.seconds(5)
+  private static let slownessPenalty = Duration.seconds(30)
+  /// About 1 Mbit/s.
+  private static let maxPeerBlockTime = Duration.seconds(2)
 
   let fetch: any Fetch
+  /// The files of published titles. Nil before the first list.
+  var allowed: Set<UInt64>?
   private let control: ControlLink
   private let health: EdgeHealth
   private let clock: any Clock
@@ -42,13 +50,15 @@ final class Upstreams {
 
   func checksums(of file: PublishedFile) async throws -> BlockChecksums {
     var found: BlockChecksums?
-    try await ask(for: file) { _, request in
+    try await ask(for: file) { upstream, request in
       var request = request
+      request.timeout = upstream.maxBlockTime ?? request.timeout
       request.url += "?\(MediaFiles.checksumsParameter)=1"
       request.maxBodyBytes = Int64(BlockChecksums.maxEncodedBytes)
       let result: Result<FetchResponse, FetchFailure> = await suspend {
         fetch.start(request, progress: nil, completion: $0)
       }
+      if case .failure(.timedOut) = result, upstream.maxBlockTime != nil { return .tooSlow }
       guard case .success(let answer) = result, answer.isSuccess else { return .incomplete(result) }
       found = control.addresses?.verified(answer.body, about: file).flatMap(BlockChecksums.decoded)
       return found == nil ? .wrongBytes : .done
@@ -73,8 +83,13 @@ final class Upstreams {
         connectTimeout: patience / 2, timeout: .seconds(60), idleTimeout: patience)
       switch try await attempt(upstream, request) {
       case .done:
-        holders.set(file.cacheKey, upstream)
+        if upstream.tier == .origin || upstream.maxBlockTime != nil { holders.set(file.cacheKey, upstream) }
         return
+      case .tooSlow:
+        health.slowUpstreams += 1
+        penalties.set(upstream.origin, clock.now + Self.slownessPenalty)
+        // A slow upstream is better than none.
+        waiting.append(Upstream(origin: upstream.origin, tier: upstream.tier))
       case .wrongBytes, .incomplete(.failure(.tooLarge)):
         health.gotWrongBytes(from: upstream.origin, file: file.name)
         penalties.set(upstream.origin, clock.now + Self.penalty)
@@ -99,8 +114,10 @@ final class Upstreams {
   }
 
   private func order(for file: PublishedFile) -> [Upstream] {
-    let peers = (control.instructions?.peers ?? []).map {
-      Upstream(origin: $0.url, tier: $0.isInSite ? .site : .region)
+    // Two edges would otherwise give each other a purged file back, which the nodes may refuse.
+    let isAllowed = allowed?.contains(file.cacheKey) ?? true
+    let peers = (isAllowed ? control.instructions?.peers ?? [] : []).map {
+      Upstream(origin: $0.url, tier: $0.isInSite ? .site : .region, maxBlockTime: Self.maxPeerBlockTime)
     }
     let known = holders.get(file.cacheKey).map { [$0] } ?? []
     let all =

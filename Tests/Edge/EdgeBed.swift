@@ -15,7 +15,12 @@ import World
 @testable import MediaStore
 
 final class FakeUpstream: Fetch, FetchTransfer {
-  enum Fault { case down, wrongBytes, cutOff, slow, busy }
+  enum Fault { case down, wrongBytes, cutOff, slow, trickling, busy }
+
+  private final class Transfer: FetchTransfer {
+    var isCancelled = false
+    func cancel() { isCancelled = true }
+  }
 
   static let node = "http://node"
   static let peer = "http://peer"
@@ -57,7 +62,7 @@ final class FakeUpstream: Fetch, FetchTransfer {
     return self
   }
 
-  /// A slow upstream sends one block a second.
+  /// A slow upstream sends one block a second, and a trickling one 10 kB.
   func stream(
     _ request: FetchRequest, received: @escaping ([UInt8]) -> Void,
     completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
@@ -66,14 +71,18 @@ final class FakeUpstream: Fetch, FetchTransfer {
     let fault = faults[Self.origin(request)]
     var rest = ((try? result.get())?.body ?? [])[...]
     if fault == .cutOff { rest = rest.prefix(300_000) }
+    let transfer = Transfer()
     func send() {
+      guard !transfer.isCancelled else { return completion(.failure(.cancelled)) }
       guard !rest.isEmpty else { return completion(fault == .cutOff ? .failure(.broken("cut")) : result) }
-      received(Array(rest.prefix(BlockChecksums.blockBytes)))
-      rest = rest.dropFirst(BlockChecksums.blockBytes)
-      if fault == .slow { loop.timers.schedule(after: .seconds(1), send) } else { loop.completions.add(send) }
+      let count = fault == .trickling ? 10_000 : BlockChecksums.blockBytes
+      received(Array(rest.prefix(count)))
+      rest = rest.dropFirst(count)
+      guard fault == .slow || fault == .trickling else { return loop.completions.add(send) }
+      loop.timers.schedule(after: .seconds(1), send)
     }
     loop.completions.add(send)
-    return self
+    return transfer
   }
 
   private static func origin(_ request: FetchRequest) -> String { request.url.hasPrefix(peer) ? peer : node }

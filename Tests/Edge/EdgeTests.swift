@@ -156,6 +156,20 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(try bed.get(bed.path(file)).status == 404)
   }
 
+  @Test func aPurgedFileDoesNotComeBackFromANeighbour() throws {
+    let bed = try EdgeBed(withPeer)
+    let file = bed.publish(bytes: 1000)
+    bed.upstream.peerFiles = [file]
+    bed.upstream.faults[node] = .down
+    #expect(try bed.serves(file))
+    bed.upstream.faults[node] = nil
+    bed.plan([])
+    bed.upstream.lists[.allowed] = KeySet([]).encoded
+    bed.pass(seconds: 10)
+    bed.upstream.faults[node] = .down
+    #expect(try bed.get(bed.path(file)).status == 404)
+  }
+
   @Test func itRestartsWarmWithoutANode() throws {
     let bed = try EdgeBed()
     let file = bed.publish(bytes: 3 * mebibyte)
@@ -232,6 +246,35 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
   }
 
   /// Whatever happens, a response is a prefix of the right bytes, and the cache stays within its capacity.
+  @Test(arguments: [false, true]) func aSlowNeighbourIsLeftUnlessNothingElseAnswers(isNodeDown: Bool) throws {
+    let bed = try EdgeBed { $0.instructions.peers = [.init(url: FakeUpstream.peer, isInSite: true)] }
+    let file = bed.publish(bytes: 300_000)
+    bed.upstream.peerFiles = [file]
+    bed.upstream.faults = [FakeUpstream.peer: .trickling, FakeUpstream.node: isNodeDown ? .down : .slow]
+    let request = try bed.begin(bed.path(file))
+    bed.pass(seconds: isNodeDown ? 40 : 6)
+    #expect(request.answer.body == bed.upstream.files[file])
+  }
+
+  @Test func aProbeIsAnsweredAndAHungDiskRefusesMisses() throws {
+    let bed = try EdgeBed()
+    let key = try #require(bed.upstream.key)
+    let answer = try bed.get("/probe?nonce=abc").body
+    #expect(answer.count > EdgeProbe.blockBytes && EdgeProbe.isAnswer(answer, to: "abc", key: key))
+    #expect(!EdgeProbe.isAnswer(answer, to: "abd", key: key))
+    var held: [() -> Void] = []
+    let later = bed.loop.disk.later
+    bed.loop.disk.later = { held.append($0) }
+    bed.pass(seconds: 17)
+    #expect(bed.upstream.report.trouble == "its disk does not answer")
+    let file = bed.publish(bytes: 1000)
+    #expect(try bed.get(bed.path(file)).status == 404)
+    bed.loop.disk.later = later
+    held.forEach(later)
+    bed.pass(seconds: 2)
+    #expect(try bed.upstream.report.trouble == nil && bed.serves(file))
+  }
+
   @Test(arguments: 1...5) func noFaultYieldsAWrongByte(seed: Int) throws {
     var random = SeededGenerator(seed: UInt64(seed))
     let bed = try EdgeBed(withPeer)

@@ -50,7 +50,8 @@ public final class EdgeWorker {
       cache: cache, streams: RemoteStreams(server: loops.server, caller: caller, terms: terms), terms: terms,
       maxConnections: settings.connectionsPerLoop, world: world, log: log,
       key: { path in try await caller.ask(loops.server) { try await $0.fetchKey(at: path) } },
-      health: { _ = try await caller.ask(loops.server) { try $0.checkAvailable() } }, name: settings.name)
+      health: { _ = try await caller.ask(loops.server) { try $0.checkAvailable() } },
+      probe: { nonce in try await caller.ask(loops.server) { try await $0.answerProbe(nonce) } }, name: settings.name)
     inbox.serve(self, world: world, wake: wake)
   }
 }

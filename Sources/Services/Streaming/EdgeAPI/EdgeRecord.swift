@@ -18,6 +18,8 @@ public struct EdgeRecord: APIObject, Equatable, Sendable {
   public var capacityBytes: Int64 = 0
   public var prefixes = ["0.0.0.0/0", "::/0"]
   public var fill = FillSettings()
+  /// Nil for one that was registered before there were probes.
+  public var isProbed: Bool?
 
   public mutating func list(_ field: inout APIFields) {
     field("name", &name, "Letters, digits, dots, dashes and underscores.", read: Self.name)
@@ -35,6 +37,7 @@ public struct EdgeRecord: APIObject, Equatable, Sendable {
       presence: .defaulted
     ) { try $0.items(max: Self.maxPrefixes).map(Self.prefix) }
     field("fill", &fill, presence: .defaulted)
+    field("probe", &isProbed, "Default: true. With false, it is offered although the nodes cannot reach its URL.")
   }
 
   public mutating func validate(_ request: RequestValue) throws(Problem) {
