@@ -332,8 +332,9 @@ let modules: [Module] = [
   Module(
     "Sources/Edge",
     imports: [
-      "Base", "Codec", "Delivery", "EdgeAPI", "HTTP", "HTTPServer", "Media", "MediaStore", "Placement", "Web", "World",
-    ], system: ["Synchronization"], tests: ["Crypto", "TestWeb", "TestWorld"]),
+      "Base", "Codec", "Crypto", "Delivery", "EdgeAPI", "HTTP", "HTTPServer", "Media", "MediaStore", "Placement", "Web",
+      "World",
+    ], system: ["Synchronization"], tests: ["TestWeb", "TestWorld"]),
   Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
   Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
   Module("Cluster/Simulation/TestWorld", imports: ["Base", "World"], tests: nil),

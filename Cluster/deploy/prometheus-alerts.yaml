@@ -311,6 +311,26 @@ groups:
         annotations:
           summary: "An edge cache is {{ $labels.state }}."
           runbook: delivery.md#what-can-go-wrong
+      - alert: MarqueeEdgeUnreachable
+        expr: max by (job) (marquee_edges_failing_probes) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The nodes cannot fetch from an edge cache's public URL."
+          runbook: delivery.md#probes
+      - alert: MarqueeSourceSlow
+        expr: max by (job) (marquee_left_sources) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Viewers have left an edge cache or the CDN, because it is slow."
+          runbook: delivery.md#slow-sources
+      - alert: MarqueeCacheDamaged
+        expr: max by (job) (marquee_damaged_urls) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "A cache serves a damaged segment. marquee doctor names the URL to purge."
+          runbook: delivery.md#slow-sources
       - alert: MarqueeOverloaded
         expr: >-
           sum by (job, instance) (rate(marquee_cql_overloaded_total[5m])) > 0

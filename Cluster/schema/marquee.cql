@@ -137,6 +137,10 @@ CREATE TABLE IF NOT EXISTS dubs (video_id TEXT, track TEXT, dub BLOB, PRIMARY KE
 CREATE TABLE IF NOT EXISTS removed_tracks (video_id TEXT, type TEXT, track TEXT, PRIMARY KEY ((video_id), type,
   track));
 
+-- Titles whose keys before this generation are refused, with their tracks. All in list 0.
+CREATE TABLE IF NOT EXISTS revoked_keys (list INT, revoked_at TIMESTAMP, video_id TEXT, generation INT, PRIMARY KEY
+  ((list), revoked_at, video_id)) WITH default_time_to_live = 3888000;
+
 -- The intro and credits that were detected in an episode, and an editor's decision on each, as JSON.
 CREATE TABLE IF NOT EXISTS marker_detections (video_id TEXT PRIMARY KEY, results TEXT, intro_decision TEXT,
   credits_decision TEXT, problem TEXT);
@@ -208,6 +212,14 @@ CREATE TABLE IF NOT EXISTS delivery_documents (name TEXT, version TEXT, page INT
 
 -- The files of each published title with their sizes, for planning edge caches.
 CREATE TABLE IF NOT EXISTS delivery_titles (video_id TEXT PRIMARY KEY, files BLOB);
+
+-- What probes and players have found out about edges and the CDN, in a batch for each node. A period is ten seconds.
+-- Accounts are keyed digests.
+CREATE TABLE IF NOT EXISTS source_reports (period BIGINT, id TIMEUUID, reports BLOB, PRIMARY KEY ((period), id)) WITH
+  default_time_to_live = 60;
+
+-- The edges' probes, the sources that networks have left, and damaged URLs, in one row (scope is 'all').
+CREATE TABLE IF NOT EXISTS source_verdicts (scope TEXT, version BIGINT, verdicts BLOB, PRIMARY KEY ((scope)));
 
 -- Home rows that only some profiles are shown.
 CREATE TABLE IF NOT EXISTS experiments (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, PRIMARY KEY

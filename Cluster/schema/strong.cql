@@ -87,7 +87,7 @@ CREATE TABLE IF NOT EXISTS outage_starts (user_id UUID, id TIMEUUID, session_id 
   country TEXT, held_until TIMESTAMP, is_checked BOOLEAN, PRIMARY KEY ((user_id), id)) WITH CLUSTERING ORDER BY (id
   DESC) AND default_time_to_live = 259200;
 
--- A title's content key, by the name under which players ask for it.
+-- A title's content keys by the name of their set: one key, or one for each tier, 16 bytes each.
 CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
 
 -- The lease of the node that detects a series' intros and credits.

@@ -316,7 +316,8 @@ final class Assembly {
       isEdge: { edges?.hasEdge(named: $0) ?? false }, hasCDN: cdnOrigin != nil,
       recorder: playbackLog)
     let fleet = FleetService(
-      host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
+      host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf,
+      cdnOrigin: cdnOrigin, makeFetch: outside.machine.makeFetch)
     edges = fleet
     return (events, fleet)
   }()
@@ -324,9 +325,9 @@ final class Assembly {
   fileprivate lazy var encoding = EncodingService(
     session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
     files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
-    logger: host.log, shelf: shelf, version: catalogVersion, takeStill: artwork.take,
-    isExposed: host.settings[Exposure.self].isExposed,
-    editTitle: catalog.editTitle)
+    logger: host.log, shelf: shelf, version: catalogVersion, featureLevel: { [host] in host.featureLevel },
+    takeStill: artwork.take,
+    isExposed: host.settings[Exposure.self].isExposed, editTitle: catalog.editTitle)
 
   fileprivate lazy var outageStarts = OutageStartService(
     host: host, grace: grace, streams: streams.provisional, accounts: accountStore, seller: billing?.seller,
@@ -349,16 +350,18 @@ final class Assembly {
   fileprivate lazy var delivery: DeliveryService = {
     let keys = TitleKeys(session: StrongSession(session: session(of: "delivery")), entropy: world.entropy)
     let licences = Licences(server: outside.keyServer, clock: world.clock) { [takeDowns] name in
-      guard let found = try await keys.key(named: name) else { return nil }
+      guard let found = try await keys.stored(as: name) else { return nil }
       try await takeDowns.check(found.videoID)
       return found
     }
+    licences.downloadEndSeconds = downloads.endSeconds
     let delivery = DeliveryService(
       world: world, store: files, addresses: addresses, uploads: encodingOptions.paths.uploads,
       pieces: encodingOptions.paths.pieces, secrets: host.secrets,
       maxFileBytes: UInt64(clamping: encodingOptions.maxUploadBytes), maxUploadsBytes: encodingOptions.maxUploadsBytes,
       licences: licences, edges: fleet, streams: streamChecks)
     delivery.isBlocked = blockedTracks.contains
+    delivery.revokedKeyIDs = encoding.revokedKeys.ids
     return delivery
   }()
 

@@ -42,6 +42,7 @@ extension Command {
           "A year takes some minutes; --days 60 is a quick run. With far fewer titles or plays, the forecast has too"
           + " little to learn from. Hit rates leave out all fills and the first 28 days (half of a shorter run). The"
           + " oracle knows the true popularity.", simulate),
+      steeringSimulation,
       .reporting(
         ["delivery", "measure"], "Measures what planning and steering cost for a fleet of some size.",
         options: [

@@ -79,6 +79,7 @@ extension Command {
       option("--countries", "LIST", "The countries whose plays forecast the region, or all", usual: "all"),
       option(
         "--prefixes", "LIST", "The client networks that it serves, all, or none for a regional tier", usual: "all"),
+      option("--probe", "on|off", "off exempts an edge that only its viewers can reach", usual: "on"),
       option("--fill-window", "HOURS", "When it fills, in UTC, or always", usual: FillSettings().window),
       option("--fill-rate", "BITS", "The most bits per second that it fills", usual: "1.2G"),
       option("--fill-limit", "BYTES", "The most that it fills in one window", usual: "6.5T"),
@@ -155,6 +156,12 @@ extension EdgeRecord {
     case ["none"]: prefixes = []
     case []: throw UsageFailure(message: "--prefixes is empty; list networks, or write all or none")
     case let given?: prefixes = given
+    }
+    if let probe = arguments.text("--probe") {
+      guard ["on", "off"].contains(probe) else {
+        throw UsageFailure(message: "--probe must be on or off, not \(probe)")
+      }
+      isProbed = probe == "on"
     }
     fill.window = arguments.text("--fill-window") ?? fill.window
     if let rate = arguments.text("--fill-rate"), rate.hasSuffix("B") {

@@ -89,6 +89,9 @@ enum DeliveryText {
   }
 
   private static func troubles(_ edges: [EdgeStatus]) -> String {
-    edges.filter { $0.state == .unhealthy }.map { "\n\($0.record.name): \($0.report?.trouble ?? "")" }.joined()
+    edges.flatMap { edge in
+      let left = edge.leftBy.isEmpty ? nil : "the viewers of \(some(edge.leftBy)) have left it, because it was slow"
+      return [edge.cause, left].compactMap { $0.map { "\n\(edge.record.name): \($0)" } }
+    }.joined()
   }
 }

@@ -85,7 +85,8 @@ struct LocalEdges {
     let listed = try await FleetService.listEdges.call().sendRetrying("the edges", through: client, world: world)
     return edges.first { edge in
       guard let status = listed.value.items.first(where: { $0.record.name == Self.name(edge) }) else { return false }
-      return (status.reportMilliseconds ?? 0) < time || status.report?.trouble == EdgeReport.notCheckedIn
+      let isStarting = [EdgeReport.notCheckedIn, EdgeStatus.notProbed].contains(status.cause)
+      return (status.reportMilliseconds ?? 0) < time || isStarting
     }
   }
 

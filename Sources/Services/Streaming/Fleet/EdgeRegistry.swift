@@ -14,6 +14,8 @@ struct RegisteredEdge: Equatable {
 
   /// Identifies it in rosters and in steering.
   var id: UInt64 { Rendezvous.key(record.name) }
+  /// A probe says nothing about another URL.
+  var probeTarget: String { "\(record.name) \(record.url)" }
 }
 
 /// The registry's version, and the changes that led to it.
@@ -45,7 +47,8 @@ struct RegistryLog {
   private static func fields(of edge: RegisteredEdge) -> String {
     let record = edge.record
     let fill = "\(record.fill.window) \(record.fill.bitsPerSecond) \(record.fill.dailyBytes)"
-    return ([record.site, record.region, "\(record.capacityBytes)", fill] + record.countries + record.prefixes)
+    let probe = record.isProbed.map { ["\($0)"] } ?? []
+    return ([record.site, record.region, "\(record.capacityBytes)", fill] + record.countries + record.prefixes + probe)
       .joined(separator: " ")
   }
 

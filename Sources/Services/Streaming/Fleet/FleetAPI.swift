@@ -6,11 +6,14 @@ import Web
 public struct EdgeStatus: APIListItem {
   public enum State: String, CaseIterable, APIValue { case up, draining, unhealthy, down }
 
+  public static let notProbed = "no probe has reached it yet"
   public static let listName = "edges"
   public static var blank: EdgeStatus { EdgeStatus() }
 
   public internal(set) var record = EdgeRecord.blank
   public internal(set) var state = State.down
+  public internal(set) var cause: String?
+  public internal(set) var leftBy: [String] = []
   public internal(set) var hasCurrentPlan = false
   public internal(set) var report: EdgeReport?
   public internal(set) var reportMilliseconds: Int64?
@@ -18,6 +21,8 @@ public struct EdgeStatus: APIListItem {
   public mutating func list(_ field: inout APIFields) {
     record.list(&field)
     field("state", &state, "Players are sent only to edges that are up.")
+    field("cause", &cause, "Why it is unhealthy, or why its probes fail.")
+    field("left_by", &leftBy, "The networks whose viewers have found it slow, and are sent elsewhere.")
     field("has_current_plan", &hasCurrentPlan, "Whether its report is about the latest plan.")
     field("report", &report, "Its latest, if this node has seen one.")
     field("report_ms", &reportMilliseconds, "When that was received.")

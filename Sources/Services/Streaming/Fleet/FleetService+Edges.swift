@@ -25,13 +25,19 @@ extension FleetService {
         .get, Pathway.steeringPath, access: .open, priority: .streaming, operation: "steering",
         summary:
           "Returns a content steering manifest for HLS and DASH. It orders the edges that the query parameter edges"
-          + " lists, drops those that are down or draining, and ends with the origin.",
+          + " lists, drops those that are down or draining, and ends with the origin and those that the client's"
+          + " network has left.",
         answers: [(200, "The steering manifest, as JSON.")], result: .file(["application/json"])
       ) { request in
         let list = request.head.target.parameter(Pathway.parameter) ?? ""
         let edges = self.edges(listedIn: list)
         let seconds = self.steeringSeconds(forEdgesListedIn: list)
-        return WebResponse(json: Pathway.steering(priority: edges.map(\.id) + [Pathway.originID], seconds: seconds))
+        let url = request.arrival.origin + Pathway.steeringPath + Pathway.query(naming: self.listed(in: list))
+        let asked = SteeringQuery(client: request.host, url: url, parameter: request.head.target.parameter)
+        let manifest = self.steering(among: edges.map(\.id) + [Pathway.originID], seconds: seconds, for: asked)
+        guard let tried = self.edgeToTry(for: request.host) else { return WebResponse(json: manifest) }
+        let trial = JSON.object(["id": .string(tried.id), "origin": .string(tried.origin)])
+        return WebResponse(json: manifest.adding([JSON.Member("MARQUEE-TRIAL", trial)]))
       },
       Route(
         .post, EdgePath.checkIn("{name}"), access: .open, priority: .streaming, operation: "edgeCheckIn",
@@ -133,7 +139,7 @@ extension FleetService {
     for name in names ?? [] {
       guard peers.count < count else { break }
       guard let edge = registry.edges[name], admits(edge.record) else { continue }
-      if health.condition(of: edge.id)?.isHealthy == true { peers.append(edge.record) }
+      if [.up, .draining].contains(state(of: edge)) { peers.append(edge.record) }
     }
     return peers
   }

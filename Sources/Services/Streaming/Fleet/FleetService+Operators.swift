@@ -60,7 +60,9 @@ extension FleetService {
         guard record.name == request.parameters["name"] else { throw request.json["name"].refused("It cannot change.") }
         try await self.change(request) { edge, edges in
           try self.check(record, among: edges)
-          edge?.record = record
+          var changed = record
+          changed.isProbed = record.isProbed ?? edge?.record.isProbed
+          edge?.record = changed
         }
       },
       Self.removeEdge.perform { request, _ in try await self.change(request) { edge, _ in edge = nil } },
@@ -90,6 +92,7 @@ extension FleetService {
   private func statuses(for request: WebRequest) async throws -> [EdgeStatus] {
     try await registry.followStrictly()
     try await health.follow()
+    if isWatchingSources { try await sources.follow() }
     do { try await directory.refresh() } catch let failure as QueryFailure where failure.lacksReplicas {
       // The last known plan is shown.
     }
@@ -111,7 +114,9 @@ extension FleetService {
     }
   }
 
-  private func add(_ record: EdgeRecord) async throws -> AddedEdge {
+  private func add(_ requested: EdgeRecord) async throws -> AddedEdge {
+    var record = requested
+    if isWatchingSources { record.isProbed = record.isProbed ?? true }
     let key = Hex.encode(host.world.entropy.bytes(32))
     try await registry.change(record.name) { edges in
       try check(record, among: edges)

@@ -68,6 +68,39 @@ final class CountingRunner: StatementRunner {
   }
 }
 
+/// What answers at http://NAME.
+final class ProbedEdges: Fetch, FetchTransfer {
+  enum Fault { case silent, redirects, otherEdge }
+
+  var keys: [String: EdgeKey] = [:]
+  var faults: [String: Fault] = [:]
+  var urls: [String] = []
+  private let loop: TestLoop
+
+  init(_ loop: TestLoop) { self.loop = loop }
+
+  func cancel() {}
+
+  func start(
+    _ request: FetchRequest, progress: ((FetchProgress) -> Void)?,
+    completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
+  ) -> any FetchTransfer {
+    urls.append(request.url)
+    let name = String(request.url.split(separator: "/")[1])
+    let fault = faults[name]
+    guard fault != .silent, let key = fault == .otherEdge ? EdgeKey(String(repeating: "o", count: 64)) : keys[name]
+    else {
+      loop.timers.schedule(after: request.connectTimeout) { completion(.failure(.timedOut)) }
+      return self
+    }
+    let nonce = String(request.url.split(separator: "=")[1])
+    let body = EdgeProbe.answer(to: nonce, with: [1], key: key, salt: loop.world.entropy.bytes(12))
+    let response = FetchResponse(status: fault == .redirects ? 302 : 200, headers: [], body: body, bodyBytes: 0)
+    loop.completions.add { completion(.success(response)) }
+    return self
+  }
+}
+
 struct FleetNode {
   let host: TestHost
   let store: CountingRunner
@@ -84,14 +117,18 @@ struct FleetNode {
 final class Bed {
   let company: Company
   let outside: Outside
+  let edges: ProbedEdges
+  let cdnOrigin: String?
   var keys: [String: EdgeKey] = [:]
   private(set) var nodes: [FleetNode] = []
   var service: FleetService { nodes[0].service }
   var site: Site { nodes[0].site }
 
   /// - Parameter owns: which partitions are the first node's.
-  init(owns: @escaping (String) -> Bool = { _ in true }) throws {
+  init(cdnOrigin: String? = nil, owns: @escaping (String) -> Bool = { _ in true }) throws {
     company = try Company()
+    self.cdnOrigin = cdnOrigin
+    edges = ProbedEdges(company.loop)
     outside = Outside(clock: company.loop.world.clock)
     try addNode(owns: owns)
   }
@@ -106,7 +143,8 @@ final class Bed {
     let others = OtherNodes(world: world, directory: outside, localHostID: "a", bearerTokens: nil)
     let service = FleetService(
       host: host, addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), streams: outside,
-      store: FileStore(world: world, directory: "media", others: others), plays: outside, shelf: company.shelf)
+      store: FileStore(world: world, directory: "media", others: others), plays: outside, shelf: company.shelf,
+      cdnOrigin: cdnOrigin, makeFetch: { [edges] _ in edges })
     let jobs = JobRunner(world: world, session: nil) { owns(String(decoding: $0, as: UTF8.self)) }
     jobs.start(service.jobs)
     let site = Site(RouteTable(service.routes), loop: company.loop)
@@ -127,6 +165,7 @@ final class Bed {
     let json = #"{"name":"\#(name)","url":"http://\#(name)","site":"\#(site)","capacity_bytes":\#(bytes)\#(more)}"#
     let answer = try operate(.post, "/edges", json, through: node)
     if let key = answer.json?["key"]?.string { keys[name] = EdgeKey(key) }
+    edges.keys = keys
     return answer
   }
 
