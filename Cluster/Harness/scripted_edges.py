@@ -36,6 +36,7 @@ def record(number: int) -> Json:
         "region": f"region-{site // SITES_PER_REGION:02}",
         "capacity_bytes": CAPACITY_BYTES,
         "prefixes": [f"10.{site // 256}.{site % 256}.0/24"],
+        "probe": False,
     }
 
 

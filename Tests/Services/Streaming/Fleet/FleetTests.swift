@@ -43,8 +43,7 @@ import World
     let names = ["a", "b", "c"]
     for name in names { try bed.add(name) }
     #expect(try bed.priority("a,b,c") == ["origin"])
-    for name in names { _ = try bed.checkIn(name) }
-    bed.company.pass(seconds: 1)
+    try bed.pass(seconds: 3) { for name in names { _ = try bed.checkIn(name) } }
     #expect(try bed.priority("c,a,b") == ["c", "a", "b", "origin"])
     #expect(bed.service.edges(for: "10.0.0.1", isSecure: true, videoID: "x", playback: Company.id(1)).isEmpty)
     try bed.operate(.put, "/edges/b/drain")

@@ -27,7 +27,8 @@ import World
       let names = (0..<count).map { "e\($0)" }
       let bed = try Self.bed(edges: names)
       let round = { for (index, name) in names.enumerated() { bed.report(name, at: index % 3) } }
-      try bed.pass(seconds: 4, each: round)
+      // Until every edge has passed its first probe.
+      try bed.pass(seconds: 12, each: round)
       for node in bed.nodes { node.store.reset() }
       try bed.pass(seconds: 10, each: round)
       #expect(bed.nodes.allSatisfy { $0.service.statuses([:]).count { $0.state == .up } == count })
