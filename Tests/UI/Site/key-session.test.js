@@ -102,3 +102,26 @@ Deno.test("a key system that never answers counts as absent", async () => {
   await advance(21_000)
   assert.deepEqual(await found, ["clearkey", "playready"])
 })
+
+for (const [given, wanted] of [[[1, 2, 3], [1]], [[1], [1, 2, 3]]]) {
+  Deno.test(`a vendor's licence with ${given.length} of 3 keys leads to ${wanted.length} sessions`, async () => {
+    const advance = manualClock()
+    const asked = []
+    const createSession = () => Object.assign(new Session(), {
+      keyStatuses: Object.assign(new Map(), {has: id => given.includes(id[0])}),
+      generateRequest(_, [key]) {
+        asked.push(key)
+        Session.prototype.generateRequest.call(this)
+      },
+    })
+    const video = Object.assign(new EventTarget(), {setMediaKeys: keys => video.mediaKeys = keys})
+    navigator.requestMediaKeySystemAccess = () => Promise.resolve({createMediaKeys: () => ({createSession})})
+    const [first, ...others] = [1, 2, 3].map(key => ({keyID: `0${key}`, boxes: String.fromCharCode(key)}))
+    const tracks = {rungs: [{}], sounds: [], protection: {...first, others}}
+    const server = {bytes: () => Promise.resolve("usable")}
+    await unlock(video, {type: "widevine"}, tracks, server, new AbortController().signal, assert.fail)
+    assert.deepEqual(asked, [1])
+    await advance(100)
+    assert.deepEqual(asked, wanted)
+  })
+}

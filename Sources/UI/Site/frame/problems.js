@@ -92,7 +92,7 @@ const WORDS = [
   ["expired-token invalid-grant", () => t("This code has expired.")],
   ["access-denied", () => t("The sign-in was declined on the other device.")],
   ["drm", () => t("This browser can’t get a licence for this title. Try another browser, or try again.")],
-  ["key-lost key-expired key-error key-missing",
+  ["key-lost key-expired key-error key-missing keys-replaced",
     () => t("This browser has lost its licence for this title. Try again, or restart the browser.")],
   ["output-restricted",
     () => t("This title’s copy protection doesn’t allow this screen. Try another screen or cable.")],

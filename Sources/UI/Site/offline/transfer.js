@@ -33,7 +33,7 @@ export async function transfer(download, signal) {
   const isSameEncode = files.join() === download.files.join()
   const storedBytes = isSameEncode ? download.storedBytes : 0
   const licence = manifest.drm
-    && await link.bytes(manifest.drm.license_url, {body: clearKeyRequest(tracks.protection.keyID), signal})
+    && await link.bytes(manifest.drm.license_url, {body: clearKeyRequest(tracks.protection), signal})
   /** @type {[string, unknown][]} */
   const extras = [["tracks", tracks], ["poster", await fetchPoster(manifest.video_id)]]
   for (const {url} of tracks.subtitles) extras.push([pieceName(url), await link.bytes(url, {signal})])

@@ -124,6 +124,8 @@ class Screen {
       const at = video.played.length || video.currentTime ? video.currentTime : seconds
       // Another plan has other pictures, and other limits.
       if (problem.kind === "plan-changed") return this.play(at)
+      if (problem.kind === "keys-replaced" && video.played.length) return this.play(at, castVideo, {isPaused})
+      if (engine?.mayBeDamage?.(problem)) return this.play(at, castVideo, {isPaused})
       error = problem.kind ?? "script"
       playback?.note("error", {error})
       // A download has only one rendition, but the next download will be H.264.

@@ -21,6 +21,8 @@ const MIN_ARRIVAL_SPEED = 1.2
 const MAX_AUDIO_LEAD_SECONDS = 2
 /** Indexes that are not needed yet may take half of the buffer beyond this. */
 const RESERVE_SECONDS = 3
+/** With so much in the buffer, the link can spare a segment's time. */
+const FULL_SECONDS = 40
 
 export class Engine {
   /** A place in `tracks.rungs` that the viewer has chosen; null: the rule chooses. */
@@ -118,9 +120,25 @@ export class Engine {
     return [this.tracks.rungs[0], this.sound].some(track => track && !isFallbackCodec(track))
   }
 
+  /** Whether a damaged copy in a cache may have caused this problem. The suspect segments then come from a node. */
+  mayBeDamage(problem) {
+    if (problem.kind !== "decode" || !this.feeds) return false
+    const newest = [this.tracks.rungs[this.#last], this.sound]
+    const parts = this.feeds.flatMap((feed, at) => {
+      const playing = feed.numberAt(this.video.currentTime)
+      // The decoder is a little ahead, and the parser is at the end of the buffer.
+      return [playing, playing + 1, feed.missing - 1, feed.missing].flatMap(number => {
+        const track = feed.held.get(number) ?? newest[at]
+        return track?.segments[number] ? [{url: track.url, ...segmentRequest(track, number)}] : []
+      })
+    })
+    return this.link?.distrust?.(parts) ?? false
+  }
+
   /** The rung that is on the screen. */
   get shown() { return this.feeds?.[0].held.get(this.feeds[0].numberAt(this.video.currentTime)) }
   get secondsAhead() { return Math.min(...this.feeds.map(feed => feed.secondsAhead)) }
+  get isBufferFull() { return Boolean(this.feeds) && (this.feeds[0].missing === undefined || this.secondsAhead >= FULL_SECONDS) }
   /** The estimate of the bandwidth. */
   get kbps() { return estimate(this.#recentSamples) }
   get #recentSamples() { return this.samples.length ? this.samples : [kept.get("kbps") ?? FIRST_KBPS] }

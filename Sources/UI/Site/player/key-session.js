@@ -1,5 +1,5 @@
 // @ts-check
-// Keeps a title's key usable. Browsers close a key session when a laptop wakes or changes its monitor, and licences
+// Keeps a title's keys usable. Browsers close a key session when a laptop wakes or changes its monitor, and licences
 // expire. Each time, a new session gets a new licence.
 import {Problem} from "../frame/net.js"
 import {backOff} from "../frame/retry.js"
@@ -28,6 +28,10 @@ export class KeySession {
   #renewals = 0
   /** @type {Set<MediaKeySession>} */
   #open = new Set()
+  /** @type {(statuses: MediaKeyStatusMap) => void} */
+  #noteKeys = () => {}
+  /** The keys of its first licence. @type {Promise<MediaKeyStatusMap>} */
+  firstKeys = new Promise(resolve => this.#noteKeys = resolve)
 
   /**
    * @param {{video: HTMLVideoElement, signal: AbortSignal, fail: (problem: unknown) => void}} engine
@@ -59,6 +63,7 @@ export class KeySession {
     })
     session.onkeystatuseschange = () => {
       const statuses = [...session.keyStatuses.values()]
+      if (statuses.length) this.#noteKeys(session.keyStatuses)
       if (statuses.length && statuses.every(status => status in UNUSABLE)) this.#renew(session, UNUSABLE[statuses[0]])
     }
     session.closed.then(() => this.#renew(session, "key-lost"))

@@ -1,4 +1,4 @@
-// Gets an encrypted title's key into the browser (Encrypted Media Extensions).
+// Gets an encrypted title's keys into the browser (Encrypted Media Extensions).
 import {pause} from "../frame/dom.js"
 import {Problem} from "../frame/net.js"
 import {KeySession, refused} from "./key-session.js"
@@ -50,13 +50,21 @@ export async function unlock(video, drm, {rungs, sounds, protection}, link, sign
   try {
     const keys = await (await access(drm.type, {video: rungs.at(-1).type, audio: sounds[0]?.type})).createMediaKeys()
     await video.setMediaKeys(keys)
-    const initData = drm.type === "clearkey"
-      ? {type: "keyids", data: clearKeyRequest(protection.keyID)}
-      : {type: "cenc", data: Uint8Array.from(protection.boxes, one => one.charCodeAt())}
-    await openSession({video, link, signal, fail}, drm, initData)
+    const engine = {video, link, signal, fail}
+    if (drm.type === "clearkey") await openSession(engine, drm, {type: "keyids", data: clearKeyRequest(protection)})
+    else await openVendorSessions(engine, drm, protection)
   } catch (error) {
     throw refused(error)
   }
+}
+
+/** A vendor's first licence may have all of the plan's keys. Each that it lacks gets a session of its own. */
+async function openVendorSessions(engine, drm, protection) {
+  const open = ({boxes}) => openSession(engine, drm, {type: "cenc", data: Uint8Array.from(boxes, one => one.charCodeAt())})
+  const first = await open(protection)
+  first.firstKeys
+    .then(statuses => Promise.all(otherKeys(protection).filter(({keyID}) => !statuses.has(keyBytes(keyID))).map(open)))
+    .catch(error => engine.signal.aborted || engine.fail(refused(error)))
 }
 
 /** The element asks for a key when it meets one in a playlist, and again for an AirPlay receiver. */
@@ -75,11 +83,13 @@ export async function unlockFairPlay(video, drm, link, signal, fail) {
     openSession({video, link, signal, fail}, drm, {type, data}).catch(error => fail(refused(error))), {signal})
 }
 
-function openSession(engine, drm, initData) {
+async function openSession(engine, drm, initData) {
   const {link, signal} = engine
   const challenge = message => drm.type === "playready" ? playReadyChallenge(message) : message
   const exchange = message => link.bytes(drm.license_url, {body: challenge(message), signal})
-  return new KeySession(engine, initData, exchange).open()
+  const session = new KeySession(engine, initData, exchange)
+  await session.open()
+  return session
 }
 
 /** Edge wraps the challenge in XML, as Base64; other devices send it bare. The node adds the SOAP headers. */
@@ -92,9 +102,13 @@ function playReadyChallenge(message) {
   return Uint8Array.from(atob(challenge[1]), one => one.charCodeAt())
 }
 
-/** Both ClearKey's initialization data and its licence request. */
-export function clearKeyRequest(uuid) {
-  const bytes = uuid.match(/\w\w/g).map(pair => parseInt(pair, 16))
-  const id = btoa(String.fromCharCode(...bytes)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")
-  return new TextEncoder().encode(JSON.stringify({kids: [id]}))
+/** Downloads that release 0.5.0 has stored list none. */
+const otherKeys = protection => protection.others ?? []
+const keyBytes = uuid => Uint8Array.from(uuid.match(/\w\w/g), pair => parseInt(pair, 16))
+
+/** Both ClearKey's initialization data and its licence request, for all of a title's keys. */
+export function clearKeyRequest(protection) {
+  const kids = [protection, ...otherKeys(protection)].map(({keyID}) =>
+    btoa(String.fromCharCode(...keyBytes(keyID))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", ""))
+  return new TextEncoder().encode(JSON.stringify({kids}))
 }

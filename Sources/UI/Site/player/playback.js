@@ -144,7 +144,7 @@ export class Playback {
   follow(engine, began) {
     const {video, signal} = engine, on = (type, act) => video.addEventListener(type, act, {signal})
     every(HEARTBEAT_SECONDS * 1000, signal, () => this.#beat(engine))
-    this.link.steer(signal)
+    this.link.steering.follow(signal, () => engine.isBufferFull)
     on("pause", () => this.#report(engine))
     on("seeked", () => video.paused && this.#report(engine))
     this.#events.follow(engine, began)

@@ -3,6 +3,7 @@ import {Problem} from "../frame/net.js"
 import {isFallbackActive, isFallbackCodec} from "./codec-fallback.js"
 import {SYSTEMS, decryptable} from "./keys.js"
 
+const SWITCHING = "urn:mpeg:dash:adaptation-set-switching:2016"
 /** It is read as XML, and nothing of it comes into the page. */
 // compat trustedTypes, createPolicy: without Trusted Types, plain text is accepted
 const xml = globalThis.trustedTypes?.createPolicy("manifest", {createHTML: text => text}) ?? {createHTML: text => text}
@@ -12,9 +13,34 @@ export const Source = globalThis.MediaSource ?? globalThis.ManagedMediaSource
 function parse(text, url) {
   const root = new DOMParser().parseFromString(xml.createHTML(text), "application/xml").documentElement
   const sets = [...root.querySelectorAll("AdaptationSet")]
-  const of = kind => sets.filter(set => set.getAttribute("contentType") === kind)
-    .map(set => [...set.querySelectorAll("Representation")].map(one => track(set, one, url)))
+  const tracksOf = set => [...set.querySelectorAll("Representation")].map(one => track(set, one, url))
+  const of = kind => switchingGroups(sets.filter(set => set.getAttribute("contentType") === kind))
+    .map(group => group.flatMap(tracksOf))
   return {root, sets, of}
+}
+
+/** A ladder has an adaptation set for each key, and each names the others. */
+function switchingGroups(sets) {
+  const groups = []
+  for (const set of sets) {
+    const others = set.querySelector(`SupplementalProperty[schemeIdUri="${SWITCHING}"]`)?.getAttribute("value").split(",")
+    const group = groups.find(([first]) => others?.includes(first.getAttribute("id")))
+    if (group) group.push(set)
+    else groups.push([set])
+  }
+  return groups
+}
+
+/** The first key's `{keyID, boxes}`, and the same of the `others`. */
+function protectionOf(sets) {
+  const keys = new Map()
+  for (const set of sets) {
+    const descriptors = [...set.querySelectorAll("ContentProtection")]
+    const keyID = descriptors[0]?.getAttribute("cenc:default_KID")
+    if (keyID) keys.set(keyID, {keyID, boxes: descriptors.map(one => atob(one.textContent)).join("")})
+  }
+  const [first, ...others] = keys.values()
+  return {...first, others}
 }
 
 /** Whether the title has H.264, and also a codec to fall back from. */
@@ -40,19 +66,12 @@ export async function readTracks(text, url, drm) {
     // compat dynamic-range: where unknown, it does not match and SDR plays
     .filter(ladder => ladder.length && (!ladder[0].isHDR || matchMedia("(dynamic-range: high)").matches))
   if (!ladders.length) throw new Problem(drm && !Source ? "drm" : "format")
-  const protections = [...sets[0].querySelectorAll("ContentProtection")]
   const [usable, audible] = await Promise.all([
     decryptable(drm, "video", ladders, ladder => ladder.at(-1).type), decryptable(drm, "audio", of("audio").flat().filter(plays), one => one.type),
   ])
   // A programme's E-AC-3 follows its 5.1 in AAC. The menu has one entry for both.
   const sounds = audible.filter((one, at, all) => one.channels <= 2 || !all[at + 1]?.type.includes("ec-3"))
-  return {
-    rungs: await thriftiest(usable, drm), sounds, subtitles: of("text").flat(), hasFallback,
-    protection: {
-      keyID: protections[0]?.getAttribute("cenc:default_KID"),
-      boxes: protections.map(one => atob(one.textContent)).join(""),
-    },
-  }
+  return {rungs: await thriftiest(usable, drm), sounds, subtitles: of("text").flat(), hasFallback, protection: protectionOf(sets)}
 }
 
 function track(set, one, url) {

@@ -1,0 +1,43 @@
+// @ts-check
+// A cache may hold a segment of the right length with wrong bytes. After a decode error, the segments that may have
+// caused it come from a node. This outlasts the playback, which must begin again.
+
+/** @typedef {{url: string, range?: number[], cdnURL?: string}} Part */
+
+/** If the error comes again within this time, no cache has caused it. */
+const NODES_ONLY_MILLISECONDS = 20_000
+/** Both tracks of a full buffer, and what was played before it. */
+const MAX_REMEMBERED = 256
+
+/** @type {Set<string>} */
+const suspects = new Set()
+let nodesOnlyUntil = -Infinity
+
+/** @param {Part} part */
+const keyOf = ({url, range}) => `${url.split("/").at(-1)} ${range}`
+
+/** @param {Part} part */
+export const mustComeFromNode = part => performance.now() < nodesOnlyUntil || suspects.has(keyOf(part))
+
+/** Which cache each of a playback's latest segments came from. */
+export class Provenance {
+  /** @type {Map<string, string>} */
+  #caches = new Map()
+
+  /** @param {Part} part @param {string | undefined} cache Its origin; undefined for a node. */
+  note(part, cache) {
+    this.#caches.delete(keyOf(part))
+    if (cache) this.#caches.set(keyOf(part), cache)
+    if (this.#caches.size > MAX_REMEMBERED) this.#caches.delete([...this.#caches.keys()][0])
+  }
+
+  /** Returns those that came from a cache, each with its origin. @param {Part[]} parts */
+  suspect(parts) {
+    const cached = parts.flatMap(part => {
+      const cache = this.#caches.get(keyOf(part))
+      return cache && !suspects.has(keyOf(part)) && suspects.add(keyOf(part)) ? [{part, cache}] : []
+    })
+    if (cached.length) nodesOnlyUntil = performance.now() + NODES_ONLY_MILLISECONDS
+    return cached
+  }
+}
