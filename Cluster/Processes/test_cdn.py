@@ -130,9 +130,12 @@ def are_bad_urls_refused(cdn, url, other_track):
     assert query == bunny_query(cdn.key, folder, expires)
     assert expires > time.time() + 7000
     assert status(f"{url}&CMCD=br%3D300") == 200
+    for same in ("&".join(query.split("&")[::-1]), query.replace("%2F", "/"), query.replace("%2F", "%2f")):
+        assert status(f"{path}?{same}") == 200, same
     altered = [query[:at] + ("1" if query[at] == "0" else "0") + query[at + 1 :] for at in range(len(query))]
     expired = bunny_query(cdn.key, folder, int(time.time()) - 2)
     others = [other_track.split("?")[1], expired, f"{expired}&expires={expires}", bunny_query("", folder, expires)]
+    others += [f"expires={expires}&{expired}", f"x{query}"]
     for bad in [path, *(f"{path}?{one}" for one in altered + others)]:
         assert status(bad) == 403, bad
         assert status(bad, **{"Marquee-Token": "valid", "Marquee-Expires": str(expires)}) == 403, bad

@@ -40,8 +40,10 @@ sub marquee_check_expiry {
 
 # A token is the HMAC-SHA256 of one track's folder and the expiry, as in Bunny's token authentication.
 sub marquee_check_signature {
-    if (req.url !~ {"(?x) ^/cdn/([a-z0-9][a-z0-9.-]*)/[a-z0-9]+\.mp4 \?token=HS256-[\w-]{43}
-        &token_ignore_params=true &token_path=%2Fcdn%2F\1%2F &expires=[0-9]{1,12} (&|$)"}) {
+    # A player may reorder the parameters, and escape them differently.
+    if (req.url !~ {"(?x) ^/cdn/([a-z0-9][a-z0-9.-]*)/[a-z0-9]+\.mp4 (?=\?) (?=.*[?&]token=HS256-[\w-]{43}(&|$))
+        (?=.*[?&]token_ignore_params=true(&|$)) (?=.*[?&]token_path=(/|%2[Ff])cdn(/|%2[Ff])\1(/|%2[Ff])(&|$))
+        (?=.*[?&]expires=[0-9]{1,12}(&|$))"}) {
         return (synth(403, "The URL is not signed"));
     }
     call marquee_keys;
@@ -49,7 +51,7 @@ sub marquee_check_signature {
     set req.http.Marquee-Message = req.http.Marquee-Folder + req.http.Marquee-Expires
         + "token_ignore_params=true&token_path=" + req.http.Marquee-Folder;
     # Comparing digests keeps the time of the comparison from telling how much of a token is right.
-    set req.http.Marquee-Token = digest.hash_sha256(regsub(req.url, "^[^?]*\?token=HS256-([^&]*).*", "\1"));
+    set req.http.Marquee-Token = digest.hash_sha256(regsub(req.url, "^.*?[?&]token=HS256-([^&]*).*", "\1"));
     call marquee_try_key;
     if (req.http.Marquee-Token != "valid") {
         set req.http.Marquee-Key = req.http.Marquee-Second-Key;
@@ -76,7 +78,7 @@ sub vcl_recv {
     if (req.method != "GET" && req.method != "HEAD") {
         return (synth(405));
     }
-    set req.http.Marquee-Expires = regsub(req.url, "^.*?&expires=([0-9]+).*", "\1");
+    set req.http.Marquee-Expires = regsub(req.url, "^.*?[?&]expires=([0-9]+).*", "\1");
     call marquee_check_signature;
     call marquee_check_expiry;
     # All viewers share one object.
