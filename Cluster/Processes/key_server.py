@@ -23,13 +23,15 @@ def box(system, key_id):
     return struct.pack(">I4sI16sI16s", 48, b"pssh", 0, uuid.UUID(system).bytes, 16, uuid.UUID(key_id).bytes)
 
 
-def filled(document, keys, vectors):
+def filled(document, keys, vectors, track_types):
     """Like many servers, it provides no IV, but keeps one that it is given."""
     root = XML.fromstring(document)
     for entry in root.iter(f"{CPIX}ContentKey"):
         value = XML.SubElement(XML.SubElement(XML.SubElement(entry, f"{CPIX}Data"), f"{PSKC}Secret"), f"{PSKC}PlainValue")
         vectors[entry.get("kid")] = base64.b64decode(entry.get("explicitIV", ""))
         value.text = base64.b64encode(keys.setdefault(entry.get("kid"), os.urandom(16))).decode()
+    for entry in root.iter(f"{CPIX}ContentKeyUsageRule"):
+        track_types[entry.get("kid")] = entry.get("intendedTrackType")
     for entry in root.iter(f"{CPIX}DRMSystem"):
         playlists = [part.get("playlist") for part in entry.iter(f"{CPIX}HLSSignalingData")]
         assert sorted(playlists) == ["master", "media"], "SPEKE 2.0 requires both"
@@ -37,6 +39,11 @@ def filled(document, keys, vectors):
         for part in entry:
             part.text = base64.b64encode(box(entry.get("systemId"), entry.get("kid")) if part.tag.endswith("PSSH") else tag.encode()).decode()
     return XML.tostring(root)
+
+
+def key_id(server, track_type):
+    (found,) = (one for one, named in server.track_types.items() if named == track_type)
+    return found
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -67,9 +74,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         if self.path == "/keys":
-            return self.answer(200, filled(body, self.server.keys, self.server.vectors), self.is_signed(body))
+            return self.answer(200, filled(body, self.server.keys, self.server.vectors, self.server.track_types), self.is_signed(body))
         if self.path == "/playready" and self.headers["SOAPAction"] != SOAP_ACTION:
             return self.answer(500, b"")
+        self.server.licence_headers = self.headers
         told = f"{self.path} {self.headers['X-Content-Id']} {self.headers['X-Key-Id']} ".encode()
         self.answer({b"refuse": 400, b"fail": 500}.get(body, 200), told + body)
 
@@ -79,7 +87,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 @contextmanager
 def running(directory):
-    """Its `configuration` is for nodes; its `keys` and `vectors` are by their ids."""
+    """Its `configuration` is for nodes; its `keys`, `vectors` and `track_types` are by key ID."""
     credentials = directory / "drm-credentials"
     credentials.touch(0o600)
     credentials.write_text(CREDENTIALS)
@@ -91,7 +99,9 @@ def running(directory):
         urls = "".join(f"  {name}_url: http://127.0.0.1:{server.server_port}/{path}\n" for name, path in paths.items())
         signing = f"  aws_credentials_file: {aws}\n  aws_region: eu-west-1\n"
         server.configuration = f"drm:\n  credentials_file: {credentials}\n{signing}{urls}"
-        server.keys, server.vectors = {}, {}
+        server.keys = {}
+        server.vectors = {}
+        server.track_types = {}
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield server

@@ -105,7 +105,8 @@ def test_other_codecs_keep_their_ladders_and_a_key_servers_key(directory: Path) 
         ]
         for title in titles:
             title.encoding()
-        ((key_id, key),) = server.keys.items()
+        key_id = key_server.key_id(server, "SD+HD1")
+        key = server.keys[key_id]
         old = {title.name: PublishedTitle(cluster, title.name, key) for title in titles}
         server.keys[key_id] = bytes(16)
         said = says(cluster, "convert", "--all")

@@ -140,9 +140,9 @@ def test_three_codecs_clear_and_encrypted(directory):
             title.ended("published")
             answer = json.loads(manifest(cluster, title.name)[2])
             url = answer["drm"]["license_url"]
-            key = base64.urlsafe_b64decode(json.loads(request("POST", url, {"kids": [], "type": "temporary"})[2])["keys"][0]["k"] + "==")
-            expect(request("GET", url)[2] == key, "HLS is given another key")
-            for track, plain, checksums in zip(tracks(title), tracks(clear), wanted):
+            audio_key, video_key = (base64.urlsafe_b64decode(one["k"] + "==") for one in json.loads(request("POST", url, {"kids": [], "type": "temporary"})[2])["keys"])
+            expect(request("GET", url)[2] == video_key, "HLS is given another key")
+            for track, plain, checksums, key in zip(tracks(title), tracks(clear), wanted, [video_key] * 3 + [audio_key], strict=True):
                 encrypted = request("GET", track)[2]
                 (directory / "track.mp4").write_bytes(encrypted)
                 expect(encrypted[-2000:] != request("GET", plain)[2][-2000:], "it is clear")
@@ -167,7 +167,8 @@ def test_a_key_server_keeps_the_key_and_gives_the_licences(directory):
         load_schema()
         clear, locked = Title(cluster, clip, "clear"), Title(cluster, clip, "locked", protection="cbcs")
         track = request("GET", tracks(locked)[0])[2]
-        (key_id, key), = server.keys.items()
+        key_id = key_server.key_id(server, "SD+HD1")
+        key = server.keys[key_id]
         (directory / "track.mp4").write_bytes(track)
         expect(frames(directory / "track.mp4", "-decryption_key", key.hex()) == frames(tracks(clear)[0]), "it decrypts to other frames")
         dash = request("GET", locked.encoding()["manifests"]["dash"])[2]
