@@ -42,6 +42,7 @@ PUBLIC = {
     "`/media/`": r"/(media|api/v1/media-access|receipts|cancel)/.*",
     "`/cdn/`": r"/cdn/.*",
     "webhook": r"/api/v1/billing/webhooks",
+    "reports on sources": r"/api/v1/steering/reports",
     "check-ins": r"/api/v1/edges/\{name\}/.*",
 }
 

@@ -11,6 +11,7 @@ from release_5_data import (
     BUYER,
     BUYER_DETAILS,
     DELETED,
+    ENCRYPTED,
     GUEST,
     NEW_EMAIL,
     PREFERENCES,
@@ -54,6 +55,8 @@ def test_format_5_works_at_the_newest_level(directory):
         expect_services(cluster, expected)
         expect_release_5(cluster, expected["release_5"])
         expect_store(cluster, expected)
+        assert report(cluster, "rekey", "--without-tiers")["rekeyed"] == [ENCRYPTED]
+        assert checksums(cluster) == expected["release_5"]["checksums"]
 
 
 def test_a_role_of_format_5_keeps_its_service_level(directory):
