@@ -140,6 +140,7 @@ def offline(user, directory):
 def edges(user):
     user.check("edge config")
     assert user.check("delivery simulate --days 4 --titles 100 --plays 100")["site_hit_rate"] > 0
+    assert user.check("delivery simulate-steering --edges 10 --viewers 2")["healthy_edges"] == 10
     assert user.check("delivery measure --edges 2 --titles 4")["files"] == 100
     user.check("edge add one --url https://one.example --site here --capacity 1G --save-key edge-key")
     for line in ("edge update one --capacity 2G", "edge drain one", "edge resume one", "delivery fill"):
@@ -203,6 +204,7 @@ def content(user, directory):
     assert not user.check("track remove film subtitles de")["subtitle_tracks"]
     assert user.check("track restore film subtitles de")["removed_tracks"] == []
     assert user.check("convert film")["unchanged"] == ["film"]
+    assert user.check("rekey --without-tiers")["rekeyed"] == []
     user.check("report film --output report.html")
     assert "<html" in (directory / "report.html").read_text()
 

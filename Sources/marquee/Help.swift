@@ -63,6 +63,7 @@ enum Help {
       title: "Publish content",
       topics: [
         Topic("encode convert shots", "Encode and publish; convert to avc1; list shots"),
+        Topic("rekey", "Replace the keys of encrypted titles"),
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
         Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
