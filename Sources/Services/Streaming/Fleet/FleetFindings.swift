@@ -25,7 +25,7 @@ struct FleetFindings {
     return ServiceFinding(
       "edges", "edge \(name) is \(edge.state)\(edge.cause.map { ": \($0)" } ?? "")",
       remedy: failsProbes
-        ? "check its URL. If only viewers can reach it, run marquee edge update \(name) --probe off"
+        ? "correct its URL with marquee edge update \(name) --url, or use --probe off if only viewers reach it"
         : "read its log, or run marquee edge remove \(name)")
   }
 
@@ -40,7 +40,9 @@ struct FleetFindings {
   private func damage(at url: String) -> ServiceFinding {
     ServiceFinding(
       "caches", "a player got other bytes from \(url) than from the nodes",
-      remedy: "purge that URL at the CDN, or in the proxy before that edge")
+      remedy: url.contains("/cdn/")
+        ? "purge that URL at the CDN. This ends an hour after the last report"
+        : "an edge checks its own copies, so purge that file in any proxy before it")
   }
 
   private func shortened(_ findings: [ServiceFinding], rest: String) -> [ServiceFinding] {

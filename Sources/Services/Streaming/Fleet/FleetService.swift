@@ -59,6 +59,11 @@ public final class FleetService: Service {
     health.onChange = { [weak self] in self?.updateCondition(of: $0) }
     directory.onChange = { [weak self] in self?.updateTitles() }
     sources.onChange = { [weak self] in self?.updateProbes(from: $0) }
+    players.isStored = { file in
+      if try await store.locate(file) != nil { return true }
+      // Only a bucket may have it.
+      return (try? await store.checksums(of: file)) != nil
+    }
     players.site = { [registry] in registry.edges[$0]?.record.site }
     players.origin = { [registry] in registry.edges[$0]?.record.url ?? ($0 == Pathway.cdnID ? cdnOrigin : nil) }
   }
@@ -105,12 +110,13 @@ public final class FleetService: Service {
     let help = "Playbacks that began while edges were registered, by where they were sent."
     let states = registry.edges.byName.values.map(state)
     let failing = sources.verdicts.probes.values.count { $0.failure != nil }
+    let damaged = sources.verdicts.damaged.values.count(where: \.isConfirmed)
     return EdgeStatus.State.allCases.map { state in
       ServiceGauge("edges", "Edge caches by state.", states.count { $0 == state }, label: ("state", "\(state)"))
     } + [
       ServiceGauge("edges_failing_probes", "Edge caches whose public URL does not work.", failing),
       ServiceGauge("left_sources", "Edges and CDNs that a network's viewers have left.", leftSources.count),
-      ServiceGauge("damaged_urls", "Cached URLs that players have found damaged.", sources.verdicts.damaged.count),
+      ServiceGauge("damaged_urls", "Cached URLs that two accounts have found damaged.", damaged),
       ServiceGauge("steered_playbacks_total", help, playbacks.steered, label: ("to", "edge")),
       ServiceGauge("steered_playbacks_total", help, playbacks.unsteered, label: ("to", "origin")),
     ]

@@ -22,11 +22,14 @@ struct SourceFinding: APIObject {
   mutating func list(_ field: inout APIFields) {
     field("viewer", &viewer, "The parameter of this name in the URLs of the playback's manifests.")
     field("source", &source, "An edge's ID, or cdn.")
-    field("finding", &kind)
+    field(
+      "finding", &kind,
+      "slow: another source was twice as fast. content: no complaint, every 30 seconds. recovered: a source that was"
+        + " left has kept up. damaged: its bytes differ from a node's.")
     field("kbps", &kilobits, "The source's throughput; 0 if it did not answer.", presence: .defaulted) {
       try $0.integer(in: 0...Int64(PlayerReports.maxKilobits))
     }
-    field("part", &part, "What is damaged: the name of a track's file, and for a CDN a slash and the segment's.")
+    field("part", &part, "Needed with damaged: the name of a track's file, and for a CDN a slash and the segment's.")
   }
 }
 
@@ -63,6 +66,7 @@ final class PlayerReports {
   var site: (_ source: String) -> String? = { _ in nil }
   /// Where a source has its files; nil if there is no such source.
   var origin: (_ source: String) -> String? = { _ in nil }
+  var isStored: (PublishedFile) async throws -> Bool = { _ in false }
   var nodeCount = 1
   private var sampler = ContentSampler()
   private var rates = RequestRates(perSecond: 1, burstSeconds: 20)
@@ -145,14 +149,16 @@ final class PlayerReports {
     Route(
       .post, Pathway.steeringPath + "/reports", access: .open, priority: .browsing, operation: "reportSource",
       summary: "Takes what a player has found out about an edge or the CDN.", body: .request(SourceFinding.self),
-      answers: [(204, "Taken, or ignored if there is no such source."), (403, "viewer is invalid or has expired.")]
+      answers: [
+        (204, "Taken, or ignored if there is no such source or file."), (403, "viewer is invalid or has expired."),
+      ]
     ) { request in
-      try self.take(SourceFinding(request: request.json), in: request)
+      try await self.take(SourceFinding(request: request.json), in: request)
       return WebResponse(204)
-    }
+    }.forViewers()
   }
 
-  private func take(_ finding: SourceFinding, in request: WebRequest) throws {
+  private func take(_ finding: SourceFinding, in request: WebRequest) async throws {
     guard let viewer = viewer(finding.viewer) else {
       throw Problem(403, "viewer", "The viewer token is invalid", "Use the one in the URL of a playback's manifest.")
     }
@@ -167,19 +173,20 @@ final class PlayerReports {
     let subject = SourceInNetwork(finding.source, network: SourceInNetwork.network(of: request.host))
     var report = SourceReport(kind, of: subject, by: viewer.account, kilobits: Int(finding.kilobits))
     if kind == .damaged {
-      guard let path = Self.path(of: finding.part ?? "", isAtCDN: finding.source == Pathway.cdnID) else {
+      guard let (file, path) = Self.place(of: finding.part ?? "", isAtCDN: finding.source == Pathway.cdnID) else {
         throw request.json["part"].refused("Expected a track's file, and for a CDN a segment, as in FILE/12.mp4.")
       }
+      guard rates.take("\(viewer.account)", now: host.world.clock.now), try await isStored(file) else { return }
       report.text = origin + path
     }
     add(report)
   }
 
-  private static func path(of part: String, isAtCDN: Bool) -> String? {
+  private static func place(of part: String, isAtCDN: Bool) -> (file: PublishedFile, path: String)? {
     let names = part.split(separator: "/").map(String.init)
     guard names.count == (isAtCDN ? 2 : 1), let file = PublishedFile(name: names[0]) else { return nil }
-    guard isAtCDN else { return MediaPath.published("…/\(file.name)").text }
-    return TrackPart(name: names[1]).map { _ in MediaPath.cdn(file.name).text + names[1] }
+    guard isAtCDN else { return (file, MediaPath.published("…/\(file.name)").text) }
+    return TrackPart(name: names[1]).map { _ in (file, MediaPath.cdn(file.name).text + names[1]) }
   }
 
   private func add(_ report: SourceReport) {

@@ -102,7 +102,8 @@ public struct SourceJudge {
     }
     let known = verdicts.damaged[report.text]
     verdicts.damaged[report.text] = .init(
-      until: Self.extended(known?.until, by: Self.damageSeconds, at: now), account: known?.account ?? report.account)
+      until: Self.extended(known?.until, by: Self.damageSeconds, at: now), account: known?.account ?? report.account,
+      isConfirmed: known.map { $0.isConfirmed || $0.account != report.account } ?? false)
   }
 
   private func absence(of subject: SourceInNetwork) -> Int64 {

@@ -21,6 +21,8 @@ public struct SourceVerdicts: Equatable, Sendable {
     public var until: Int64
     /// The first one to report it.
     let account: UInt64
+    /// Whether another has too.
+    public let isConfirmed: Bool
   }
 
   /// By an edge's name and URL.
@@ -55,6 +57,7 @@ extension SourceVerdicts: ByteCodable {
       writer.lengthPrefixed(entry.key)
       writer.seconds(entry.value.until)
       writer.uint64(entry.value.account)
+      writer.flag(entry.value.isConfirmed)
     }
   }
 
@@ -71,7 +74,7 @@ extension SourceVerdicts: ByteCodable {
     }
     for _ in 0..<(try reader.count(max: reader.remaining)) {
       let url = try reader.lengthPrefixedString()
-      damaged[url] = Damage(until: try reader.seconds(), account: try reader.uint64())
+      damaged[url] = Damage(until: try reader.seconds(), account: try reader.uint64(), isConfirmed: try reader.flag())
     }
   }
 }

@@ -148,13 +148,19 @@ import World
   }
 
   @Test func doctorNamesADamagedURLAndNoTextThatAPlayerInvents() throws {
-    let file = String(repeating: "ab", count: 32) + ".mp4"
+    let file = try bed.publish("film").name
     try pass(3)
+    try report("damaged", of: "cdn", by: 3, #","part":"\#(String(repeating: "ab", count: 32)).mp4/1.mp4""#)
     #expect(try report("damaged", of: "cdn", by: 1, #","part":"<b>/4.mp4""#) == 400)
     for number in 1...9 {
       #expect(try report("damaged", of: "cdn", by: 1, #","part":"\#(file)/\#(number).mp4""#) == 204)
     }
     try pass(4)
     #expect(findings.contains("http://cdn/cdn/\(file)/4.mp4") && bed.nodes[2].service.findings.count == 4)
+    func alerting() -> Int? { bed.nodes[2].service.gauges.first { $0.name == "damaged_urls" }?.value }
+    #expect(alerting() == 0)
+    try report("damaged", of: "cdn", by: 2, #","part":"\#(file)/4.mp4""#)
+    try pass(4)
+    #expect(alerting() == 1)
   }
 }
