@@ -46,11 +46,16 @@ enum RekeyCommand {
 
   private static func withAdvice(_ result: CommandResult, after jobs: [EncodeJob]) -> CommandResult {
     let findings = jobs.flatMap { $0.quality?.value.findings ?? [] }
-    let paths = findings.filter { $0.code == Remark.Code.purge.rawValue }.map(\.text)
+    let named = findings.filter { $0.code == Remark.Code.purge.rawValue }.flatMap {
+      $0.text.split(separator: " ").suffix(1)
+    }
+    let paths = Set(named).sorted(by: >).map(String.init)
     var lines = [result.text, "Streams and downloads that have begun finish on the old files."]
     if !paths.isEmpty {
       lines[1] = "Within a minute, nodes and edges refuse the old keys and files. Then purge these at your CDN, if any:"
-      lines += paths
+      lines += paths.map {
+        $0 == "/cdn/*" ? "\($0) (for earlier files of a title that changed in the last two days)" : $0
+      }
     }
     let json = result.json.adding([JSON.Member("purge", .strings(paths))])
     return CommandResult(json, lines: lines, status: result.status)

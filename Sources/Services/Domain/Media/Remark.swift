@@ -23,7 +23,7 @@ public struct Remark: Hashable, Sendable {
     case cutShort = "cut_short"
     case lostFrames = "lost_frames"
     case belowTarget = "below_target"
-    /// Its text is a path to purge at a CDN.
+    /// Its last word is a path to purge at a CDN.
     case purge
     case converted, mended, damaged, drift, black, frozen, silent, loudness
   }

@@ -23,14 +23,17 @@ final class RekeyRunner {
   func run() async throws -> Outcome {
     try await attempt.step(.packaging, 0...97)
     try await attempt.world.disk.makeDirectories(context.paths.media)
+    let publishedAt = try await reader.title().row.writtenAtMicroseconds ?? 0
     try await TitleRewriter(attempt: attempt).rewrite(rekeyed)
     let current = try await reader.title()
     try await attempt.retrying { try await context.trackChanges.rekeyDubs(of: attempt.job.videoID, like: current) }
     guard attempt.job.recipe.endsStreams else { return .rewritten([]) }
     try await attempt.retrying { try await context.revokedKeys.revoke(before: generation, of: attempt.job.videoID) }
-    // Only the attempt that has replaced the tracks knows their names.
-    let folders = tracks.isEmpty ? ["/cdn/"] : tracks.keys.sorted().map { MediaPath.cdn($0).text }
-    return .rewritten(folders.map { Remark(.purge, .look, $0 + "*") })
+    var folders = tracks.keys.sorted().map { MediaPath.cdn($0).text }
+    // No row lists the files from before the title's last change, and streams may still have their URLs.
+    let age = Duration.microseconds(attempt.world.clock.wallMicroseconds - publishedAt)
+    if folders.isEmpty || age < Upkeep.grace { folders.append("/cdn/") }
+    return .rewritten(folders.map { Remark(.purge, .look, "at a CDN, purge \($0)*") })
   }
 
   /// Nil once it has keys of this generation or a later one.
