@@ -70,7 +70,7 @@ def test_old_streams_finish_unless_they_are_ended(directory, scheme):
         at_edge = [fleet.at(EDGE, url) for url in old]
         assert set(map(status, at_edge)) == {200}
         purge = report(cluster, "rekey", "film", "--end-streams")["purge"]
-        assert set(purge) == {f"/cdn/{url.rsplit('/', 1)[1]}/*" for _, url in track_urls(second).values()}
+        assert set(purge) == {"/cdn/*", *(f"/cdn/{url.rsplit('/', 1)[1]}/*" for _, url in track_urls(second).values())}
         refused = old + [f"{url}/1.mp4" for url in old] + [one["drm"]["license_url"] for one in (first, second)]
         wait_until(lambda: set(map(status, refused)) == {403}, 20, "the node refuses both earlier generations")
         wait_until(lambda: set(map(status, at_edge)) == {404}, 120, "the edge refuses them")
