@@ -62,11 +62,10 @@ enum Help {
     Group(
       title: "Publish content",
       topics: [
-        Topic("encode convert shots", "Encode and publish; convert to avc1; list shots"),
-        Topic("rekey", "Replace the keys of encrypted titles"),
+        Topic("encode convert rekey", "Encode and publish; convert to avc1; replace keys"),
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
-        Topic("track titles report", "Change tracks; list titles and their renditions"),
-        Topic("title import export", "Edit, import and export the catalogue"),
+        Topic("title titles track shots", "Edit and list titles; change tracks; list shots"),
+        Topic("import export report", "Import and export the catalogue; show renditions"),
         Topic("marker licence collection", "Set intros, licence windows and home page rows"),
       ]),
     Group(
