@@ -62,6 +62,9 @@ CASES = {
     "MediaFileDamaged": {"marquee_media_damaged_total": (SETTLED, RISING)},
     "MetadataLogLost": {"marquee_metadata_log_lost": (ZERO, ONE)},
     "EdgeDown": {'marquee_edges,state="down"': (ZERO, ONE), 'marquee_edges,state="up"': (ONE, ONE)},
+    "EdgeUnreachable": {"marquee_edges_failing_probes": (ZERO, ONE)},
+    "SourceSlow": {"marquee_left_sources": (ZERO, ONE)},
+    "CacheDamaged": {"marquee_damaged_urls": (ZERO, ONE)},
     "CDNFailing": {"marquee_cdn_failing": (ZERO, ONE)},
     "Overloaded": {"marquee_cql_overloaded_total": (SETTLED, RISING)},
     "DeadData": {
