@@ -2,7 +2,7 @@
 // one that the judge's work stays bounded.
 
 public struct ContentSampler {
-  /// Of the whole cluster, in `SourceJudge.contentSeconds`.
+  /// The reports of all nodes together, in `SourceJudge.contentSeconds`.
   private static let maxReports = 100_000
 
   private var period: Int64 = 0

@@ -11,7 +11,7 @@ public struct SourceJudge {
   }
 
   /// A content viewer says so this often.
-  public static let contentSeconds = 30
+  static let contentSeconds = 30
   private static let minAccounts = 3
   /// Some viewers' own lines fail just as they change sources. One that is twice as fast on that source speaks against
   /// so many complaints, and any other content viewer against one.
