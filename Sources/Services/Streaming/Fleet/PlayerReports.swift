@@ -155,7 +155,7 @@ final class PlayerReports {
     ) { request in
       try await self.take(SourceFinding(request: request.json), in: request)
       return WebResponse(204)
-    }.forViewers()
+    }
   }
 
   private func take(_ finding: SourceFinding, in request: WebRequest) async throws {
