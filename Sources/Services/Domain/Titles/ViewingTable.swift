@@ -79,6 +79,12 @@ public struct Viewing: Equatable, Sendable {
   /// Since 1970.
   public var atMilliseconds: Int64
 
+  public init(videoID: String, bookmark: Bookmark, atMilliseconds: Int64) {
+    self.videoID = videoID
+    self.bookmark = bookmark
+    self.atMilliseconds = atMilliseconds
+  }
+
   /// For the rows of `ViewingTable.bookmarks` and `ViewingTable.history`. It is far cheaper than `ViewingRow` for many.
   public static func all(in rows: Rows) throws(QueryFailure) -> [Viewing] {
     let videoIDs = try rows.texts("video_id")
@@ -153,11 +159,20 @@ public enum ViewingTable {
     TableRead(
       "SELECT video_id, WRITETIME(completed) AS written_at, journals FROM marquee.bookmarks WHERE profile_id = ?",
       [.uuid(profileID)]
-    ) { rows throws(QueryFailure) in
-      var found: [ViewingRow] = []
-      for row in rows.lazy.map(ViewingRow.init) where try !row.journals.isEmpty { found.append(row) }
-      return found
-    }
+    ) { rows throws(QueryFailure) in try journaled(among: rows) }
+  }
+
+  /// For both `Viewing.all` and `journaled(among:)`.
+  public static func bookmarksWithJournals(of profileID: UUID) -> SimpleStatement {
+    SimpleStatement(
+      "SELECT video_id, episode_id, position_ms, completed, updated_at AS at, WRITETIME(completed) AS written_at,"
+        + " journals FROM marquee.bookmarks WHERE profile_id = ?", [.uuid(profileID)])
+  }
+
+  public static func journaled(among rows: Rows) throws(QueryFailure) -> [ViewingRow] {
+    var found: [ViewingRow] = []
+    for row in rows.lazy.map(ViewingRow.init) where try !row.journals.isEmpty { found.append(row) }
+    return found
   }
 
   /// As `bookmarks(of:limit:)`, for some titles.
@@ -202,6 +217,11 @@ public enum ViewingTable {
       limit: limit)
   }
 
+  /// The oldest first.
+  public static func earliestHistory(of profileID: UUID, limit: Int) -> TableRead<[ViewingRow]> {
+    rows(selectHistory + " WHERE profile_id = ? ORDER BY watched_at ASC", [.uuid(profileID)], limit: limit)
+  }
+
   public static var allHistory: TableRead<[ViewingRow]> { rows(selectHistory, [], limit: nil) }
 
   private static func rows(_ text: String, _ values: [CQLValue], limit: Int?) -> TableRead<[ViewingRow]> {
@@ -224,6 +244,14 @@ public enum ViewingTable {
     -> SimpleStatement
   {
     SimpleStatement(insertViewing, values(profileID, videoID, bookmark, atMilliseconds))
+  }
+
+  /// For one profile. Each is written at its own time, so whatever the viewer has done or removed since then stands.
+  public static func add(earlier viewings: [Viewing], of profileID: UUID) -> [SimpleStatement] {
+    let rows = viewings.map {
+      values(profileID, $0.videoID, $0.bookmark, $0.atMilliseconds) + [.bigint($0.atMilliseconds * 1000)]
+    }
+    return [insertViewing, insertBookmark].flatMap { SimpleStatement.batches(of: $0 + " AND TIMESTAMP ?", rows: rows) }
   }
 
   private static func values(_ profileID: UUID, _ videoID: String, _ bookmark: Bookmark, _ at: Int64) -> [CQLValue] {

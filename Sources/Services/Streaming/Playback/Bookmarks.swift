@@ -36,9 +36,10 @@ struct Bookmarks {
   }
 
   /// The positions that journals have and the bookmarks lack, by title.
-  func journaled(of profileID: UUID) async throws -> [String: Sitting] {
+  /// - Parameter rows: of `ViewingTable.bookmarksWithJournals`.
+  func journaled(in rows: Rows, of profileID: UUID) async throws -> [String: Sitting] {
     var sittings: [String: Sitting] = [:]
-    for row in try await session.read(ViewingTable.journaledBookmarks(of: profileID)) {
+    for row in try ViewingTable.journaled(among: rows) {
       sittings[try row.videoID] = try await newestSitting(after: row, of: row.videoID, profileID: profileID)
     }
     return sittings

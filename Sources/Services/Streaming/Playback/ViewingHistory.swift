@@ -84,10 +84,10 @@ struct ViewingHistory {
     for profileID in person.profileIDs {
       episodes += try await positions.episodes.all(of: profileID)
       let found = try await session.execute([
-        ViewingTable.bookmarks(of: profileID).statement,
+        ViewingTable.bookmarksWithJournals(of: profileID),
         ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows).statement,
       ])
-      let journaled = try await positions.bookmarks.journaled(of: profileID)
+      let journaled = try await positions.bookmarks.journaled(in: found[0], of: profileID)
       bookmarks += try ListedViewing.all(in: found[0], of: profileID).map {
         journaled[$0.videoID].map(ListedViewing.init) ?? $0
       }
