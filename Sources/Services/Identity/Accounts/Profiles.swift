@@ -176,8 +176,7 @@ struct Profiles {
 
   /// Deletes all but the profile's own row.
   func forget(_ id: UUID, of userID: UUID) async throws {
-    try await clearAway(profile: id)
-    for service in services() { try await service.forget(profile: id, inAccount: userID) }
+    try await clearAway(profile: id, inAccount: userID)
     try await store.change(userID) { record in
       guard record.profiles.contains(id) else { return ((), []) }
       let kept = record.downloads.filter { $0.profileID == id }.map { AccountStore.remove($0, of: userID) }
@@ -186,9 +185,19 @@ struct Profiles {
   }
 
   /// Deletes what the services keep about a profile. They work side by side, so their writes share packets and syncs.
-  func clearAway(profile id: UUID) async throws {
-    _ = try await spawner.map(services(), atOnce: PersonalData.maxServicesAtOnce) { try await $0.forget(profile: id) }
-    _ = try await available.execute([ProfileEpochs.delete(id)], timestampMicroseconds: Person.endMicroseconds(clock))
+  /// - Parameter userID: nil if the whole account is being erased.
+  func clearAway(profile id: UUID, inAccount userID: UUID? = nil) async throws {
+    var steps: [() async throws -> Void] = [
+      {
+        _ = try await available.execute(
+          [ProfileEpochs.delete(id)], timestampMicroseconds: Person.endMicroseconds(clock))
+      }
+    ]
+    for service in services() {
+      steps.append { try await service.forget(profile: id) }
+      if let userID { steps.append { try await service.forget(profile: id, inAccount: userID) } }
+    }
+    _ = try await spawner.map(steps, atOnce: steps.count) { try await $0() }
   }
 
   var routes: [Route] {

@@ -193,8 +193,7 @@ struct DecisionLog {
   }
 
   func forget(profile profileID: UUID, inAccount userID: UUID) async throws {
-    try await scan(userID) { rows in
-      let rows = try rows.filter { try $0.optional("profile_id") == profileID }
+    try await scan(userID, profileID: profileID) { rows in
       try await forgetAttempts(of: rows)
       let deletions = try rows.map { row in
         SimpleStatement(
@@ -211,9 +210,12 @@ struct DecisionLog {
     _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
   }
 
-  private func scan(_ userID: UUID, take: ([ResultRow]) async throws -> Void) async throws {
-    let select = "SELECT playback_session_id, profile_id, attempt_id FROM marquee.playback_decisions WHERE user_id = ?"
-    try await session.scan(select, [.uuid(userID)], pageRows: 200, spawner: world.spawner) { rows in
+  private func scan(_ userID: UUID, profileID: UUID? = nil, take: ([ResultRow]) async throws -> Void) async throws {
+    let select =
+      "SELECT playback_session_id, attempt_id FROM marquee.playback_decisions WHERE user_id = ?"
+      + (profileID == nil ? "" : " AND profile_id = ? ALLOW FILTERING")
+    let values = [userID, profileID].compactMap { $0.map(CQLValue.uuid) }
+    try await session.scan(select, values, pageRows: 200, spawner: world.spawner) { rows in
       try await take(Array(rows))
       return true
     }
