@@ -123,7 +123,9 @@ struct TitleBuilder {
         line: line, example: name)
       title = Self.merging(.string(name), at: [ImportLine.datedTitle], title)
       name = dated.name
-      title = Self.merging(.object(["title": .string(name), "release_year": .integer(dated.year)]), at: [], title)
+      // The ID is made from the name before this, so that a list that was imported earlier replaces its titles.
+      let shown = CatalogName.withArticlesInFront(name)
+      title = Self.merging(.object(["title": .string(shown), "release_year": .integer(dated.year)]), at: [], title)
     }
     guard conventions.makesIDs, title[Field.id.member] == nil else { return title }
     let id = CatalogName.id(name: name, year: title[Field.year.member]?.integer)

@@ -3,15 +3,15 @@
 import Data
 import Text
 
-enum TypedTime {
+public enum TypedTime {
   /// Since 1970.
-  static func milliseconds(_ date: TypedDate) -> Int64? {
+  public static func milliseconds(_ date: TypedDate) -> Int64? {
     guard date.year >= 1970, let time = time(date.rest.drop { $0 == "," }) else { return nil }
     return ISOTime(date.iso + time)?.milliseconds
   }
 
   /// Since 1970. A spreadsheet stores a date as the days since 30 December 1899.
-  static func milliseconds(spreadsheetDays days: Double) -> Int64? {
+  public static func milliseconds(spreadsheetDays days: Double) -> Int64? {
     guard (1..<100_000).contains(days) else { return nil }
     return Int64(((days - 25_569) * 86_400).rounded()) * 1000
   }

@@ -68,6 +68,14 @@ import Titles
     #expect(titles.map(\.rating) == ["18+", "NC-17", "G"] && titles.first?.ratings["DE"] == "18+")
   }
 
+  @Test(arguments: [
+    ("Postman, The (Postino, Il)", "The Postman (Il Postino)"), ("Misérables, Les", "Les Misérables"),
+    ("Avventura, L'", "L'Avventura"), ("Die, Mommie, Die", "Die, Mommie, Die"), ("Paris, Texas", "Paris, Texas"),
+  ])
+  func articlesThatWereMovedForSortingGoBack(sorted: String, shown: String) throws {
+    #expect(try Reading("id,title", #"a,"\#(sorted) (1995)""#).titles.first?["title"]?.string == shown)
+  }
+
   @Test func yearsAndPlaceholdersLeaveTheText() throws {
     let reading = try Reading("id,title,genres", #"a,"Alder, The (1995)",(no genres listed)"#, "b,(1995),")
     #expect(
