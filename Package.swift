@@ -224,7 +224,7 @@ let modules: [Module] = [
     imports: [
       "Access", "Base", "Branding", "Codec", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web", "World",
     ], tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
+  Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec", "Search"], system: ["Glibc"]),
   Module(
     "Sources/Services/Discovery/Lists", imports: ["Base", "Sessions", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
@@ -240,7 +240,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Home",
     imports: ["Base", "Branding", "Codec", "HTTP", "Recommend", "Sessions", "Titles", "Viewers", "Web", "World"],
-    system: ["Synchronization"],
+    system: ["Glibc", "Synchronization"],
     tests: ["Access", "Catalog", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Storefront",
@@ -314,12 +314,16 @@ let modules: [Module] = [
     ]),
   Module("Sources/Importers/CustomerFiles", imports: ["Accounts", "Base", "Records", "Text", "Web", "World"]),
   Module(
+    "Sources/Importers/History",
+    imports: ["Base", "CatalogFiles", "Records", "Search", "Sessions", "Text", "Titles", "Viewers", "Web", "World"],
+    tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
     "Sources/Platform",
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
-      "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "Home",
-      "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore", "Pages",
-      "Playback",
+      "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "History",
+      "Home", "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore",
+      "Pages", "Playback",
       "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
@@ -415,7 +419,7 @@ let modules: [Module] = [
     "Sources/Commands/Support",
     imports: [
       "Accounts", "Base", "Billing", "CLI", "Checkers", "Client", "Connect", "CustomerFiles", "Data", "Frames",
-      "Ledger", "LocalSystem", "Node", "Playback", "Records", "Ring", "Text", "Viewers", "Web", "World",
+      "History", "Ledger", "LocalSystem", "Node", "Playback", "Records", "Ring", "Text", "Viewers", "Web", "World",
     ]),
   Module(
     "Sources/Commands/Measure",

@@ -221,13 +221,23 @@ CREATE TABLE IF NOT EXISTS source_reports (period BIGINT, id TIMEUUID, reports B
 -- The edges' probes, the sources that networks have left, and damaged URLs, in one row (scope is 'all').
 CREATE TABLE IF NOT EXISTS source_verdicts (scope TEXT, version BIGINT, verdicts BLOB, PRIMARY KEY ((scope)));
 
--- Home rows that only some profiles are shown.
-CREATE TABLE IF NOT EXISTS experiments (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, PRIMARY KEY
-  ((scope), name));
+-- What is being tried on the home page: a row, two layouts or two rankers.
+CREATE TABLE IF NOT EXISTS experiments (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, layouts
+  LIST<TEXT>, rankers LIST<TEXT>, PRIMARY KEY ((scope), name));
 
--- By a digest of each profile: whether it saw its home page, and whether it played something.
+-- By a digest of each profile: when it first saw its home page, and when it played. plays has a time for a digest of
+-- each title, below 0 for the second of two rankers.
 CREATE TABLE IF NOT EXISTS experiment_profiles (seed BIGINT, digest BIGINT, shown_at TIMESTAMP, played_at TIMESTAMP,
-  PRIMARY KEY ((seed), digest)) WITH default_time_to_live = 7776000;
+  plays MAP<TEXT, BIGINT>, PRIMARY KEY ((seed), digest)) WITH default_time_to_live = 7776000;
+
+-- The cards that a profile's apps have reported as on screen, and as opened, for two weeks. Each text is a list with
+-- spaces between its items. places has the row and the position of each of shown.
+CREATE TABLE IF NOT EXISTS impressions (profile_id UUID, at TIMEUUID, shown TEXT, places TEXT, opened TEXT, PRIMARY
+  KEY ((profile_id), at)) WITH CLUSTERING ORDER BY (at DESC) AND default_time_to_live = 1209600;
+
+-- Impressions and plays by home page row and by title, as one process has counted them. day is since 1970.
+CREATE TABLE IF NOT EXISTS take_counts (day INT, writer BIGINT, counts BLOB, PRIMARY KEY ((day), writer)) WITH
+  default_time_to_live = 2505600;
 
 -- A core table, whose layout is fixed. The titles on a profile's list.
 CREATE TABLE IF NOT EXISTS my_list (profile_id UUID, video_id TEXT, added_at TIMESTAMP, PRIMARY KEY ((profile_id),
@@ -297,7 +307,8 @@ CREATE TABLE IF NOT EXISTS event_sums (hour TIMESTAMP, node INT, source INT, pag
 CREATE TABLE IF NOT EXISTS playback_attempts (hour TIMESTAMP, shard INT, attempt_id TIMEUUID, playback_session_id
   TIMEUUID, sequence INT, kind TEXT, account INT, is_reporting BOOLEAN, video_id TEXT, episode_id TEXT, device TEXT,
   browser TEXT, system TEXT, app_version TEXT, country TEXT, source TEXT, error TEXT, duration_ms BIGINT, watched_ms
-  BIGINT, PRIMARY KEY ((hour, shard), attempt_id, playback_session_id, sequence)) WITH default_time_to_live = 604800;
+  BIGINT, origin_row TEXT, origin_position INT, PRIMARY KEY ((hour, shard), attempt_id, playback_session_id, sequence))
+  WITH default_time_to_live = 604800;
 
 -- Partial sums of an hour's attempts to play, as in event_sums. events is their version.
 CREATE TABLE IF NOT EXISTS attempt_sums (hour TIMESTAMP, node INT, source INT, page INT, pages INT, events BIGINT,

@@ -17,6 +17,7 @@ import Emails
 import Encoding
 import Events
 import Fleet
+import History
 import Home
 import Journal
 import Launch
@@ -52,6 +53,9 @@ struct Module {
     [
       Module(AccountService.self) { $0.accounts },
       Module(CustomerFileService.self) { CustomerFileService(world: $0.world, work: $0.encodingOptions.paths.work) },
+      Module(HistoryImportService.self) {
+        HistoryImportService(session: $0.session, shelf: $0.shelf, world: $0.world, owner: $0.accounts.owner(ofEmail:))
+      },
       Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
@@ -261,7 +265,12 @@ final class Assembly {
 
   fileprivate lazy var training = TrainingService(
     session: session, shelf: shelf, world: world, holder: host.hostID.description,
-    nodeCount: { [host] in host.members.count })
+    nodeCount: { [host] in host.members.count }, level: { [host] in host.featureLevel },
+    evaluate: { [host] recommender, profiles in
+      // The home page holds this service, so this one must not hold that.
+      let home = host.services.lazy.compactMap { $0 as? HomeService }.first
+      return try await home?.evaluate(recommender, on: profiles) ?? []
+    })
 
   fileprivate lazy var home = HomeService(
     session: session, shelf: shelf, world: world, brand: brand, settings: host.settings[HomeSettings.self]
@@ -344,6 +353,7 @@ final class Assembly {
       withholdsPlans: host.settings.withholdsPlans, edges: fleet, startData: delivery.startData,
       heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, attempts: events.attempts,
+      originCounter: home,
       outageStarts: outageStarts, historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays)
   }
 

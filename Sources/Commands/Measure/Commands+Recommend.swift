@@ -22,13 +22,15 @@ extension Command {
             help: "How many of the most watched titles EASE solves together (default: \(EASESettings().coreTitles))."),
         ],
         notes:
-          "Each line has a profile, a title and optionally a weight, separated by tabs. Recall@20 and NDCG@10 are"
+          "Each line has a profile, a title and optionally a weight and a Unix time, separated by tabs. With times, the"
+          + " latest viewings count most, and EASE also learns what is watched next. Recall@20 and NDCG@10 are"
           + " means over the test profiles. Titles that a profile has seen are never recommended to it. The other"
           + " columns are the training's CPU seconds, the median latency in microseconds and the model's size in"
           + " megabytes.",
         evaluateRecommender),
       TrainingService.status.command(
-        "the recommender", summary: "Shows the current recommendation model and its accuracy."
+        "the recommender", summary: "Shows the current recommendation model and its accuracy.",
+        notes: "The measures look for some profiles' latest viewings on the pages that they would have had before."
       ) { describe(recommender: try $0.send().json) },
       TrainingService.trainNow.command(
         "the training", summary: "Trains the recommendation model now and waits for the result.",
@@ -67,7 +69,7 @@ extension Command {
       version \(version) (\(report.method ?? "")) of \(TextTable.time(report.trainedAtMilliseconds ?? 0))
       \(report.viewings ?? 0) viewings by \(report.profiles ?? 0) profiles, \
       \(report.trainingMilliseconds ?? 0) ms, \((report.bytes ?? 0) / 1024) KiB
-      \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
+      \(TextTable.text(["list", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
       """
     return CommandResult(json, text)
   }
@@ -95,13 +97,15 @@ extension Command {
       json, lines: ["\(split.viewings) viewings of \(split.titles) titles by \(split.profiles) profiles"] + table)
   }
 
-  private static func viewings(_ arguments: Arguments, _ option: String) throws -> [RecommendSplit.Line] {
+  private static func viewings(_ arguments: Arguments, _ option: String) throws -> [ViewingLine] {
     let path = arguments.text(option) ?? ""
     let bytes = try Files.unmarked(path, maxBytes: maxViewingBytes)
     do throws(BadLine) {
-      return try RecommendSplit.lines(bytes)
+      return try ViewingLine.all(in: bytes)
     } catch {
-      throw CommandFailure("\(path): line \(error.number) must have a profile and a title, separated by a tab")
+      throw CommandFailure(
+        "\(path): line \(error.number) must have a profile and a title, and may have a weight and a Unix time,"
+          + " separated by tabs")
     }
   }
 }

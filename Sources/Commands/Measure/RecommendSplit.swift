@@ -4,68 +4,61 @@ import Base
 import CLI
 import Recommend
 
-/// A line that says nothing that can be understood.
-struct BadLine: Error, Equatable {
-  /// From 1.
-  var number: Int
-}
-
 struct RecommendSplit {
-  struct Line: Equatable {
-    var profile: String
-    var title: String
-    var weight: Float = 1
-  }
   private struct Profile {
-    var seen: [SeenTitle] = []
-    var hidden: Set<String> = []
+    var seen: [ViewingLine] = []
+    var hidden: Set<Int> = []
   }
 
   private(set) var viewings = 0
   private(set) var titles = 0
   private var train = Viewings()
   private var people: [Profile] = []
+  /// They have no metadata.
+  private var catalogue: [TitleMetadata] = []
+  private var slots: [String: Int] = [:]
   var profiles: Int { people.count }
 
   static let columns = ["Recall@20", "NDCG@10", "CPU s", "us", "MB"]
 
   /// Ids get zeros in front up to one length, so that those that are numbers stand in the order of numbers.
-  init(train lines: [Line], test: [Line]) {
+  init(train lines: [ViewingLine], test: [ViewingLine]) {
     let width = (lines + test).reduce(0) { max($0, $1.title.utf8.count) }
-    func id(_ line: Line) -> String { String(repeating: "0", count: width - line.title.utf8.count) + line.title }
     var numbers: [String: Int] = [:]
-    func number(_ line: Line) -> Int {
-      if let known = numbers[line.profile] { return known }
-      numbers[line.profile] = people.count
-      people.append(Profile())
-      return people.count - 1
+    func place(of line: ViewingLine) -> (profile: Int, title: Int) {
+      if numbers[line.profile] == nil {
+        numbers[line.profile] = people.count
+        people.append(Profile())
+      }
+      if slots[line.title] == nil {
+        slots[line.title] = catalogue.count
+        let id = String(repeating: "0", count: width - line.title.utf8.count) + line.title
+        catalogue.append(TitleMetadata(slot: catalogue.count, id: id))
+      }
+      return (numbers[line.profile] ?? 0, slots[line.title] ?? 0)
     }
-    var known: Set<String> = []
     for line in lines {
-      let profile = number(line)
-      train.add(profile: UUID(high: 0, low: UInt64(profile)), title: id(line), weight: line.weight)
-      people[profile].seen.append(SeenTitle(id(line), weight: line.weight))
-      known.insert(line.title)
+      let (profile, title) = place(of: line)
+      train.add(
+        profile: UUID(high: 0, low: UInt64(profile)), title: catalogue[title].id, weight: line.weight,
+        seconds: line.seconds)
+      people[profile].seen.append(line)
     }
-    for line in test { people[number(line)].hidden.insert(id(line)) }
-    (viewings, titles) = (lines.count, known.count)
+    viewings = lines.count
+    titles = catalogue.count
+    for line in test {
+      let (profile, title) = place(of: line)
+      people[profile].hidden.insert(title)
+    }
   }
 
-  /// - Throws: for the first line that is not a profile and a title, and maybe a weight, with tabs between.
-  static func lines(_ bytes: [UInt8]) throws(BadLine) -> [Line] {
-    var lines: [Line] = []
-    for (index, line) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
-      let line = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
-      if line.isEmpty { continue }
-      let words = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
-        String(decoding: $0, as: UTF8.self)
-      }
-      guard 2...3 ~= words.count, !words.contains(""), let weight = words.count == 3 ? Float(words[2]) : 1 else {
-        throw BadLine(number: index + 1)
-      }
-      lines.append(Line(profile: words[0], title: words[1], weight: weight))
+  /// Each title once, the latest first.
+  private func history(of profile: Profile) -> [SeenTitle] {
+    var known: Set<String> = []
+    let latest = profile.seen.sorted { $0.seconds > $1.seconds }.filter { known.insert($0.title).inserted }
+    return latest.enumerated().map { age, line in
+      SeenTitle(slot: slots[line.title] ?? 0, weight: line.weight, age: line.seconds > 0 ? age : nil)
     }
-    return lines
   }
 
   /// What `columns` names, for one method.
@@ -75,13 +68,17 @@ struct RecommendSplit {
     let start = cpuSeconds()
     let recommender = Recommender(train, by: method)
     let seconds = cpuSeconds() - start
+    let scorer = Scorer(CatalogModel(catalogue, recommender: recommender, now: 0))
     var evaluation = Evaluation()
     var times: [Int64] = []
     for profile in people where !profile.hidden.isEmpty {
+      let history = history(of: profile)
+      let seen = Set(history.map(\.slot))
       let before = nanoseconds()
-      let found = recommender.recommendations(after: profile.seen, limit: 20)
+      scorer.score(history)
+      let found = Array(scorer.best().lazy.filter { !seen.contains($0) }.prefix(20))
       times.append(nanoseconds() - before)
-      evaluation.add(recommended: found.map(\.id), watched: profile.hidden)
+      evaluation.add(recommended: found, watched: profile.hidden)
     }
     let middle = times.isEmpty ? 0 : times.sorted()[times.count / 2]
     return Figures(

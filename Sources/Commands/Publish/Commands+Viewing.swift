@@ -1,4 +1,4 @@
-// `marquee top`, `quality` and `experiment`: what viewers watch, how well it plays, and what a row is worth.
+// `marquee top`, `quality` and `experiment`: what viewers watch, how well it plays, and what the home page achieves.
 
 import Base
 import CLI
@@ -23,25 +23,26 @@ extension Command {
         return CommandResult(chart.json, ViewingText.top(chart.value))
       },
       QualityCommand.command,
+      TakeRates.report.command("the take rates", summary: "Shows how often home page rows and titles lead to a play.") {
+        let report = try $0.send()
+        return CommandResult(report.json, ViewingText.takeRates(report.value))
+      },
       Experiments.start.command(
-        "the experiment", summary: "Starts an A/B test that shows a home page row to some profiles only.",
-        options: [
-          OptionRule(name: "--percent", value: "N", help: "The percentage of profiles that see the row (default: 50).")
-        ],
+        "the experiment", summary: "Starts a test of a home page row, of two layouts or of two rankers.",
         notes: "ROW is a row ID such as trending_now, because_you_watched or genre."
       ) { given in
         var given = given
-        given.set("percent", to: .count(try given.arguments.integer("--percent", in: 1...99, default: 50)))
+        given.set("percent", to: .count(given.input.percent))
         try given.send()
         given.set("name", to: .string(given[0]))
         return CommandResult(.object(given.members), "\(given[0]) starts on every node within 5 seconds")
       },
-      Experiments.list.command("the experiments", summary: "Shows each A/B test's play rate with and without its row.")
+      Experiments.list.command("the experiments", summary: "Shows each test's result so far. It may be read every day.")
       {
         let all = try $0.send()
         return CommandResult(all.json, ViewingText.experiments(all.value))
       },
-      Experiments.stop.command("the experiment", summary: "Ends an A/B test and discards its counts.") {
+      Experiments.stop.command("the experiment", summary: "Ends a test and discards its counts.") {
         try $0.send()
         return CommandResult("stopped", $0[0], "stopped: \($0[0])")
       },
@@ -58,15 +59,33 @@ private enum ViewingText {
       ["", "plays", "margin", "video_id", "title"], rows, orElse: "no title was watched by three accounts recently")
   }
 
+  static func takeRates(_ report: TakeRateReport) -> String {
+    func table(_ subject: String, _ entries: [TakeRateReport.Entry]) -> String {
+      let rows = entries.map { one in
+        let rate = one.takeRate.map { TextTable.number(100 * $0, digits: 1) + "%" } ?? "-"
+        return ["\(one.impressions)", "\(one.plays)", rate, one.id, one.name]
+      }
+      return TextTable.text(
+        ["impressions", "plays", "take rate", subject, "name"], rows, orElse: "no app has reported a \(subject)")
+    }
+    return table("row", report.rows) + "\n\n" + table("title", report.titles)
+  }
+
   static func experiments(_ answer: APIList<ExperimentResult>) -> String {
-    let rows = answer.items.map { one in
-      let points = [one.difference, one.margin].map { TextTable.number(100 * $0, digits: 1) }.joined(separator: " ± ")
-      let arms = [one.with, one.without].map { "\($0.played) of \($0.profiles)" }
-      let effect = one.difference > 0 ? "it helps" : "it hurts"
-      let verdict = abs(one.difference) <= one.margin ? "not clear" : effect
-      return [one.name, one.settings.row] + arms + (arms.contains("0 of 0") ? ["-", "too early"] : [points, verdict])
+    let rows = answer.items.flatMap { one in
+      let isShare = one.settings.layouts == nil
+      let figures = [one.difference, one.margin].map {
+        TextTable.number(isShare ? 100 * $0 : $0, digits: isShare ? 1 : 2)
+      }
+      let difference = figures.joined(separator: " ± ") + (isShare ? " points" : " plays each")
+      let isEarly = one.with.profiles == 0 || one.without.profiles == 0 || one.with.plays + one.without.plays == 0
+      let verdict = one.winner.map { "better: \($0)" } ?? "not clear"
+      let cells = [one.with, one.without].map { [$0.variant, "\($0.played) of \($0.profiles)", "\($0.plays)"] }
+      return [
+        [one.name] + cells[0] + (isEarly ? ["-", "too early"] : [difference, verdict]), [""] + cells[1] + ["", ""],
+      ]
     }
     return TextTable.text(
-      ["name", "row", "played with it", "without", "points (95%)", ""], rows, orElse: "no experiments are running")
+      ["name", "variant", "played", "plays", "difference (95%)", ""], rows, orElse: "no experiments are running")
   }
 }

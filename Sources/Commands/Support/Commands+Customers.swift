@@ -35,6 +35,7 @@ extension Command {
           + " and interval. Only email is required. A live Stripe subscription overrides the file."
           + " Nobody is charged until the paid-until day has passed, and it is safe to import a file twice."
       ) { try CustomerImportCommand($0.call, $0.arguments).run() },
+      HistoryImportCommand.command,
     ]
   }
 

@@ -88,6 +88,8 @@ final class CatalogViewer {
     if model[id].isEpisode { try search(forEpisode: id, probe) }
     try ask(probe, "suggestions", query: "&q=qua")
     try ask(probe, "homeRow", "continue_watching")
+    let card = JSON.object(["video_id": .string(id), "row": "for_you", "position": 1])
+    try ask(probe, "reportImpressions", body: .object(["shown": .array([card])]))
     for operation in ["firstPicks", "myList", "ratings", "history"] { try ask(probe, operation) }
 
     let title = model.series(of: id) ?? id

@@ -6,6 +6,7 @@
 // `SweepSchedule` says so. The first two looks are shared reads of IDs, and a node reads titles only for a new ID.
 
 import Base
+import Search
 import Sessions
 import Titles
 import Web
@@ -233,7 +234,8 @@ final class CatalogIndex {
   ///   one that is removed before this node reads the series was never on a card.
   func set(_ title: Title?, as id: String, linkedBefore: [Int] = []) async throws {
     let before = shelf[id]?.card?.digest
-    for episode in shelf.set(title, as: id) where shelf[episode]?.card != nil { stale.insert(episode) }
+    let moved = shelf.set(title, as: id, keywords: Keywords.hashes(in: title?.synopsis ?? ""))
+    for episode in moved where shelf[episode]?.card != nil { stale.insert(episode) }
     if shelf[id]?.card?.digest != before, let number = shelf.number(of: id) { digest.set(title, number: number) }
     search.set(shelf[id]?.isListed == true ? title : nil, as: id)
     let listed = Set(linkedBefore.isEmpty ? [] : title?.episodes.map(\.id) ?? [])

@@ -9,23 +9,32 @@ final class CommonRows {
   /// So many playable titles fill a page only if rows share them. Fewer do not fill a single row.
   private static let smallCatalogue = 4..<60
 
+  /// Tells them from all others of this node.
+  let version: Int
   let shortlist: Shortlist
   let featured: FeaturedTitles
   let service: String
   let rows: [Row]
   let isSmallCatalogue: Bool
+  /// Whether it is larger than a small catalogue.
+  let fillsPage: Bool
   private var genreRows: [String: Row] = [:]
   private let rankings: () -> Rankings
 
   /// - Parameter rankings: the current ones. Keeping a copy would keep all its arrays.
-  init(_ shortlist: Shortlist, _ featured: FeaturedTitles, service: String, rankings: @escaping () -> Rankings) {
+  init(
+    _ shortlist: Shortlist, _ featured: FeaturedTitles, service: String, version: Int,
+    rankings: @escaping () -> Rankings
+  ) {
+    self.version = version
     self.shortlist = shortlist
     self.featured = featured
     self.service = service
     self.rankings = rankings
-    func picks(_ order: Order) -> [Row.Pick] { shortlist[order]?.map { Row.Pick($0) } ?? [] }
+    func picks(_ order: Order) -> [Int32] { shortlist[order]?.map(Int32.init) ?? [] }
     let popular = (featured.played + (shortlist[.popular] ?? [])).picks()
     isSmallCatalogue = Self.smallCatalogue.contains(popular.count)
+    fillsPage = popular.count >= Self.smallCatalogue.upperBound
     rows = [
       Self.topTen(featured),
       Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", featured.trending.picks()),
@@ -62,8 +71,7 @@ final class CommonRows {
     if let row = genreRows[genre] { return row }
     let shortlisted = shortlist[.genre(genre)]
     let picks = [featured.played(in: genre), shortlisted ?? rankings()[.genre(genre)]].joined().picks()
-    let name = String(genre.lowercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
-    let row = Row(.genre, of: name, genre, why: "It is popular in \(genre).", picks)
+    let row = Row(.genre, of: Row.subject(ofGenre: genre), genre, why: "It is popular in \(genre).", picks)
     if shortlisted != nil { genreRows[genre] = row }
     return row
   }

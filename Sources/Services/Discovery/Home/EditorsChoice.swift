@@ -5,7 +5,7 @@ import Titles
 struct EditorsChoice {
   struct Chosen {
     var collection: TitleCollection
-    var picks: [Row.Pick]
+    var picks: [Int32]
 
     func row(in language: String?) -> Row {
       Row(.collection, of: collection.id, collection.name(in: language), why: "Our editors chose it.", picks)
@@ -33,8 +33,8 @@ struct EditorsChoice {
   /// - Parameter admits: is asked again, because a title may have been taken down meanwhile.
   func billboard(in language: String?, admits: (Int) -> Bool) -> Showcase.Billboard? {
     for chosen in billboards {
-      guard let pick = chosen.picks.first(where: { admits(Int($0.number)) }) else { continue }
-      return Showcase.Billboard(title: Int(pick.number), label: chosen.collection.name(in: language))
+      guard let pick = chosen.picks.first(where: { admits(Int($0)) }) else { continue }
+      return Showcase.Billboard(title: Int(pick), label: chosen.collection.name(in: language))
     }
     return nil
   }

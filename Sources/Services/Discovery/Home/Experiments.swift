@@ -1,29 +1,16 @@
-// A kind of row is tried on part of the profiles, and withheld from the others. Which a profile is among follows from
-// its id, the same on every node. Compared is how many of those who were shown their page went on to play something.
+// The running experiments, and what their profiles were shown and have played.
 
 import Base
-import Codec
 import Sessions
 import Web
 import World
-
-struct Experiment {
-  var name: String
-  /// Drawn for it, so that no two divide the profiles alike.
-  var seed: Int64
-  var kind: Row.Kind
-  /// The share of the profiles that has the row.
-  var percent: Int64
-
-  func digest(_ profileID: UUID) -> Int64 { Int64(XXH3.hash(profileID.bytes, seed: UInt64(bitPattern: seed)) >> 1) }
-  func shows(to digest: Int64) -> Bool { digest % 100 < percent }
-}
 
 /// Loop-bound.
 public final class Experiments {
   private static let maxRunning = 8
   /// Those with the smallest digests are a sample of all.
   private static let maxCompared = 200_000
+  private static let select = "SELECT * FROM marquee.experiment_profiles WHERE seed = ?"
 
   private let follower: TableFollower<[Experiment]>
   private let session: AvailableSession
@@ -43,40 +30,122 @@ public final class Experiments {
     let session = session.sharing(maxAge: sharedAge)
     let rows = try await session.execute("SELECT * FROM marquee.experiments WHERE scope = 'all' LIMIT 100")
     return try rows.compactMap { row in
-      guard let kind = Row.Kind(rawValue: try row.optional("row_kind") ?? "") else { return nil }
-      return Experiment(
-        name: try row.required("name"), seed: try row.optional("seed") ?? 0, kind: kind,
-        percent: try row.optional("percent") ?? 100
-      )
+      func pair(_ column: String) throws -> [String]? {
+        let names: [String] = try row.required(column)
+        return names.isEmpty ? nil : names
+      }
+      let settings = ExperimentRequest(
+        row: try row.optional("row_kind"), layouts: try pair("layouts"), rankers: try pair("rankers"),
+        percent: try row.optional("percent") ?? 50)
+      return Experiment(name: try row.required("name"), seed: try row.optional("seed") ?? 0, settings)
     }
   }
 
-  func withheld(from profileID: UUID) -> [Row.Kind] {
-    running.filter { !$0.shows(to: $0.digest(profileID)) }.map(\.kind)
+  // MARK: A profile
+
+  func layout(for profileID: UUID) -> Layout {
+    var layout = Layout()
+    var withheld: [String] = []
+    for experiment in running {
+      let side = experiment.side(of: experiment.digest(profileID))
+      switch experiment.design {
+      case .row(let kind): if side == .second { withheld.append(kind.rawValue) }
+      case .layouts(let first, let second): layout = side == .first ? first : second
+      case .rankers: break
+      }
+    }
+    layout.hidden += withheld
+    return layout
+  }
+
+  /// - Parameter salt: the same on all nodes. A new one tosses the coins again.
+  func interleaving(for profileID: UUID, salt: Int64) -> Interleaving? {
+    for experiment in running where experiment.includes(profileID) {
+      guard case .rankers(let first, let second) = experiment.design else { continue }
+      return Interleaving(first: first, second: second, seed: UInt64(bitPattern: experiment.digest(profileID) ^ salt))
+    }
+    return nil
   }
 
   /// The first time stands: the later a write, the smaller its timestamp.
   func noteShown(to profileID: UUID) async throws {
     let now = world.clock.wallMilliseconds
-    try await write(
-      "UPDATE marquee.experiment_profiles SET shown_at = ?", [.timestamp(now)], profileID, at: 1 << 48 - now)
+    try await write(profileID, at: 1 << 48 - now) { _ in
+      SimpleStatement("UPDATE marquee.experiment_profiles SET shown_at = ?", [.timestamp(now)])
+    }
   }
 
-  func notePlay(by profileID: UUID) async throws {
-    try await write(
-      "UPDATE marquee.experiment_profiles SET played_at = ?", [.timestamp(world.clock.wallMilliseconds)], profileID)
+  /// For the splits.
+  func notePlay(of titleID: String, by profileID: UUID) async throws {
+    let now = world.clock.wallMilliseconds
+    try await write(profileID) { experiment in
+      switch experiment.design {
+      case .row: SimpleStatement("UPDATE marquee.experiment_profiles SET played_at = ?", [.timestamp(now)])
+      case .layouts: Self.addPlay(of: titleID, now, to: experiment)
+      case .rankers: nil
+      }
+    }
+  }
+
+  /// For two rankers.
+  func noteStart(of titleID: String, from side: Side, by profileID: UUID) async throws {
+    let now = world.clock.wallMilliseconds
+    try await write(profileID) { experiment in
+      guard case .rankers = experiment.design else { return nil }
+      return Self.addPlay(of: titleID, side == .first ? now : -now, to: experiment)
+    }
+  }
+
+  private static func addPlay(of titleID: String, _ time: Int64, to experiment: Experiment) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.experiment_profiles SET plays[?] = ?",
+      [.text("\(experiment.digest(Array(titleID.utf8)))"), .int(time)])
   }
 
   func forget(_ profileID: UUID) async throws {
     try await read()
-    try await write("DELETE FROM marquee.experiment_profiles", [], profileID, at: Person.endMicroseconds(world.clock))
+    try await write(profileID, at: Person.endMicroseconds(world.clock)) { _ in
+      SimpleStatement("DELETE FROM marquee.experiment_profiles", [])
+    }
   }
 
-  private func write(_ head: String, _ values: [CQLValue], _ profileID: UUID, at timestamp: Int64? = nil) async throws {
-    let statements = running.map {
-      SimpleStatement(head + " WHERE seed = ? AND digest = ?", values + [.int($0.seed), .int($0.digest(profileID))])
+  /// For the export.
+  func parts(of profileID: UUID) async throws -> [JSON] {
+    var parts: [JSON] = []
+    for experiment in running where experiment.includes(profileID) {
+      let digest = experiment.digest(profileID)
+      let rows = try await session.execute(Self.select + " AND digest = ?", [.int(experiment.seed), .int(digest)])
+      guard let row = rows.first else { continue }
+      let variant: String? =
+        if case .rankers = experiment.design { nil } else { experiment.design.name(of: experiment.side(of: digest)) }
+      parts.append(
+        .present([
+          "profile_id": profileID.apiJSON, "experiment": .string(experiment.name), "variant": variant.map(JSON.string),
+          "shown_at_ms": try (row.optional("shown_at") as Int64?).map(JSON.integer),
+          "played_at_ms": .array(try Self.playTimes(in: row).map(abs).sorted().map(JSON.integer)),
+        ]))
+    }
+    return parts
+  }
+
+  /// - Parameter head: a statement up to its WHERE, or nil for none.
+  private func write(_ profileID: UUID, at timestamp: Int64? = nil, _ head: (Experiment) -> SimpleStatement?)
+    async throws
+  {
+    let statements = running.filter { $0.includes(profileID) }.compactMap { experiment in
+      head(experiment).map {
+        SimpleStatement(
+          $0.text + " WHERE seed = ? AND digest = ?",
+          $0.values + [.int(experiment.seed), .int(experiment.digest(profileID))])
+      }
     }
     _ = try await session.execute(statements, timestampMicroseconds: timestamp)
+  }
+
+  private static func playTimes(in row: ResultRow) throws -> [Int64] {
+    let plays: [String: Int64] = try row.required("plays")
+    let latest: Int64? = try row.optional("played_at")
+    return (Array(plays.values) + [latest].compactMap(\.self)).filter { $0 != .min }
   }
 
   // MARK: Operators
@@ -91,20 +160,24 @@ public final class Experiments {
 
   private func begin(_ request: WebRequest, _ body: ExperimentRequest) async throws {
     let name = try request.parameter("name").identifier(maxBytes: 64)
-    let kind = body.row
-    let percent = Int64(body.percent)
+    let design = try body.design(request.json)
     try await read()
-    if let other = running.first(where: { $0.name == name || $0.kind.rawValue == kind }) {
-      if (other.name, other.kind.rawValue, other.percent) == (name, kind, percent) { return }
-      throw Problem(409, "experiment", "Another experiment has this name or this row", "Stop \(other.name) first.")
+    if let other = running.first(where: { $0.name == name || $0.design.subject == design.subject }) {
+      if other.name == name, other.settings == body { return }
+      throw Problem(
+        409, "experiment", "Another experiment has this name, or changes the same thing", "Stop \(other.name) first.")
     }
     guard running.count < Self.maxRunning else {
       throw Problem(
         409, "experiment", "Too many experiments are running", "The limit is \(Self.maxRunning). Stop one first.")
     }
     _ = try await session.execute(
-      "INSERT INTO marquee.experiments (scope, name, seed, row_kind, percent) VALUES ('all', ?, ?, ?, ?)",
-      [.text(name), .int(Int64(bitPattern: world.entropy.next())), .text(kind), .int(percent)])
+      "INSERT INTO marquee.experiments (scope, name, seed, row_kind, percent, layouts, rankers)"
+        + " VALUES ('all', ?, ?, ?, ?, ?, ?)",
+      [
+        .text(name), .int(Int64(bitPattern: world.entropy.next())), .text(body.row), .int(body.percent),
+        .texts(list: body.layouts ?? []), .texts(list: body.rankers ?? []),
+      ])
     try await read()
   }
 
@@ -117,23 +190,22 @@ public final class Experiments {
   }
 
   private func compare(_ experiment: Experiment) async throws -> ExperimentResult {
-    var with = ExperimentResult.Arm()
-    var without = ExperimentResult.Arm()
+    var tally = ExperimentTally(experiment.design)
     try await session.scan(
-      "SELECT digest, shown_at, played_at FROM marquee.experiment_profiles WHERE seed = ? LIMIT \(Self.maxCompared)",
-      [.int(experiment.seed)], pageRows: 500, spawner: world.spawner
+      Self.select + " LIMIT \(Self.maxCompared)", [.int(experiment.seed)], pageRows: 500, spawner: world.spawner
     ) { rows in
       for row in rows {
         guard let shownAt: Int64 = try row.optional("shown_at") else { continue }
-        let hasPlayed = try row.optional("played_at") ?? .min >= shownAt
-        if experiment.shows(to: try row.required("digest")) { with.add(hasPlayed) } else { without.add(hasPlayed) }
+        let times = try Self.playTimes(in: row).filter { abs($0) >= shownAt }
+        if case .rankers = experiment.design {
+          tally.add(playsOfFirst: times.count { $0 > 0 }, ofSecond: times.count { $0 < 0 })
+        } else {
+          tally.add(plays: times.count, on: experiment.side(of: try row.required("digest")))
+        }
       }
       return true
     }
-    return ExperimentResult(
-      name: experiment.name, settings: .init(row: experiment.kind.rawValue, percent: Int(experiment.percent)),
-      with: with, without: without, difference: with.share - without.share,
-      margin: 1.96 * (with.variance + without.variance).squareRoot())
+    return tally.result(of: experiment)
   }
 
   var routes: [Route] {
@@ -153,34 +225,39 @@ public final class Experiments {
 extension Experiments {
   public static let list = Operation<NoContent, APIList<ExperimentResult>>(
     .get, "/experiments", access: .operations, listener: .admin, name: "experiments",
-    summary: "Lists the running experiments, with how many profiles played a title with and without the row.",
+    summary: "Lists the running experiments, with what was played under each variant.",
     command: ["experiment", "list"],
-    answers: [(200, "The experiments, each with the difference in play rate and its 95% margin of error.")])
+    answers: [(200, "The experiments, each with the difference and its margin of error.")])
   public static let start = Operation<ExperimentRequest, NoContent>(
     .put, "/experiments/{name}", access: .operations, listener: .admin, name: "startExperiment",
-    summary: "Starts an experiment that shows a row type to only a percentage of profiles.",
+    summary: "Starts an experiment on the home page: with and without a row, two layouts, or two rankers.",
     command: ["experiment", "start"],
     answers: [
-      (204, "The experiment is running."), (409, "Another experiment has this name or row, or too many are running."),
+      (204, "The experiment is running."),
+      (409, "Another experiment has this name or changes the same thing, or too many are running."),
     ])
   public static let stop = Operation<NoContent, NoContent>(
     .delete, "/experiments/{name}", access: .operations, listener: .admin, name: "stopExperiment",
-    summary: "Stops an experiment, shows the row to all profiles again and deletes the results.",
+    summary: "Stops an experiment, gives all profiles the usual page again and deletes the results.",
     command: ["experiment", "stop"], answers: [(204, "The experiment was stopped.")])
 
   static let tables = [
     ServiceTable(
       "marquee.experiments",
-      "Home rows that only some profiles are shown.",
+      "What is being tried on the home page: a row, two layouts or two rankers.",
       """
-      (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, PRIMARY KEY ((scope), name))
+      (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, layouts LIST<TEXT>, rankers LIST<TEXT>, PRIMARY
+      KEY ((scope), name))
       """),
     ServiceTable(
       "marquee.experiment_profiles",
-      "By a digest of each profile: whether it saw its home page, and whether it played something.",
       """
-      (seed BIGINT, digest BIGINT, shown_at TIMESTAMP, played_at TIMESTAMP, PRIMARY KEY ((seed), digest)) WITH
-      default_time_to_live = 7776000
+      By a digest of each profile: when it first saw its home page, and when it played. plays has a time for a digest
+      of each title, below 0 for the second of two rankers.
+      """,
+      """
+      (seed BIGINT, digest BIGINT, shown_at TIMESTAMP, played_at TIMESTAMP, plays MAP<TEXT, BIGINT>, PRIMARY KEY
+      ((seed), digest)) WITH default_time_to_live = 7776000
       """),
   ]
 }

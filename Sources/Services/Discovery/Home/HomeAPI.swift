@@ -18,7 +18,7 @@ struct HomePage: APIObject {
   mutating func listAfterRows(_ field: inout APIFields) {
     field.nextCursor(&nextCursor)
     field("is_partial", &isPartial, "Some rows are stale or missing.")
-    field("billboard", &billboard, "The title that editors have chosen for the top of the page, if any.")
+    field("billboard", &billboard, "The title for the top of the page: the editors', or else the profile's best.")
   }
 }
 
@@ -26,10 +26,12 @@ struct ChosenBillboard: APIObject {
   static var blank: Self { Self() }
   var videoID = ""
   var label = ""
+  var row: String?
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID)
     field("label", &label, "The line above the title.")
+    field("row", &row, "The row that the title and the label are from. Absent for the editors' choice.")
   }
 }
 

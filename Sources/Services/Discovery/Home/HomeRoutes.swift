@@ -13,7 +13,7 @@ extension HomeService: Service {
   private static let maxRows: Int64 = 50
   /// An overloaded node sends about one screen, and a cursor for the rest.
   private static let degradedRows = 3
-  private static let firstPicks = 24
+  private static let listedTitles = 24
 
   public var routes: [Route] {
     [
@@ -23,6 +23,7 @@ extension HomeService: Service {
         query: [
           Profile.field, RouteField("limit", .integer, isRequired: false, "Maximum number of rows. Default: all."),
           Cursors.field,
+          RouteField("whole", .boolean, isRequired: false, "Let top_10 repeat titles that other rows show."),
         ],
         answers: [(200, "The page.")] + Profile.refusals,
         result: .response(HomePage.self)
@@ -40,13 +41,18 @@ extension HomeService: Service {
         operation: "whyOffered", summary: "Explains why a title is on a profile's home page.", query: [Profile.field],
         answers: [(200, "One reason for each row that has the title. Empty if no row has it.")] + Profile.refusals,
         result: .response(APIList<OfferReason>.self)
+      ) { request in WebResponse(APIList(try await self.reasons(request))) },
+      Route(
+        .post, "/api/v1/home/impressions", access: .profile, priority: .browsing, operation: "reportImpressions",
+        summary: "Reports the home page's cards that were on screen, and those that the viewer opened.",
+        body: .request(ImpressionReport.self),
+        answers: [(204, "They are stored."), (429, "The account sends more than one report a second.")]
+          + Profile.refusals
       ) { request in
-        let page = try await self.page(for: request).page
-        let admits = self.shelf.filter(for: try self.shelf.viewer(of: request))
-        guard let number = self.shelf.number(of: request.parameters["video_id"] ?? ""), admits(number) else {
-          throw Shelf.noTitle
-        }
-        return WebResponse(APIList(page.reasons(for: number)))
+        let report = try ImpressionReport(request: request.json)
+        try await self.feedback.save(report, id: request.ids.time, of: request.profile)
+        self.note(report, of: try request.profile.id)
+        return WebResponse(204)
       },
       Route(
         .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, priority: .browsing,
@@ -56,18 +62,17 @@ extension HomeService: Service {
         result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in try await self.firstPicks(request) },
       Route(
-        .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, priority: .browsing,
+        .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withEpoch, priority: .browsing,
         operation: "similarTitles",
         summary: "Lists titles that viewers of this title also watched, or that are similar to it.",
         query: [Profile.field],
         answers: [(200, "The similar titles. Empty if the title is not available to the profile.")] + Profile.refusals,
         result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in
-        try await self.awaitShelf()
-        let viewer = try self.shelf.viewer(of: request)
-        let maker = self.rowMaker(for: Visitor(viewer: viewer), try await self.classes.rows(for: [viewer]))
-        return try self.videos(maker.picks(like: request.parameters["video_id"] ?? ""), request)
+        let videoID = request.parameters["video_id"] ?? ""
+        return try self.videos(await self.titles(like: videoID, count: Self.listedTitles, request), request)
       },
+      feedback.takeRates.route,
     ] + experiments.routes + collections.routes
   }
 
@@ -76,7 +81,9 @@ extension HomeService: Service {
     let offset = try cursors.offset(request.query)
     let limit = try request.query.optional("limit")?.integer(in: 1...Self.maxRows) ?? Self.maxRows
     let isDegraded = RequestContext.current?.shouldDegrade == true
-    let (page, isPartial) = try await page(for: request, isDegraded: isDegraded)
+    let isWhole = try request.query.optional("whole")?.boolean() ?? false
+    var (page, _, isPartial) = try await page(for: request, isDegraded: isDegraded, isNewVisit: offset == 0)
+    if isWhole { page.completeTopTen() }
     let all = page.stretches.indices.filter { !page.stretches[$0].places.isEmpty }
     let wanted = all.dropFirst(offset).prefix(Int(limit))
     let shown = isDegraded ? wanted.prefix(Self.degradedRows) : wanted
@@ -89,7 +96,7 @@ extension HomeService: Service {
     writer.uint8(UInt8(ascii: "]"))
     let next = cursors.cursor(at: shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
     var rest = HomePage(nextCursor: next, isPartial: isPartial || shown.count < wanted.count ? true : nil)
-    rest.billboard = page.billboard.map { ChosenBillboard(videoID: shelf.slots[$0.title].id, label: $0.label) }
+    rest.billboard = page.billboard
     writer.close(with: APIFields.members { rest.listAfterRows(&$0) })
     return WebResponse(200, json: writer.take())
   }
@@ -107,24 +114,49 @@ extension HomeService: Service {
     return WebResponse(200, json: writer.take())
   }
 
+  private func reasons(_ request: WebRequest) async throws -> [OfferReason] {
+    let (page, visitor, _) = try await page(for: request)
+    let admits = shelf.filter(for: visitor.viewer)
+    guard let number = shelf.number(of: request.parameters["video_id"] ?? ""), admits(number) else {
+      throw Shelf.noTitle
+    }
+    let choices = Choices(visitor.taste, shelf, admits: admits)
+    return page.rows(offering: number).map { row in
+      let cause: Int? =
+        switch row.kind {
+        case .forYou, .genre: model.scorer.reason(for: number, among: choices.history)
+        case .fromYourList: model.scorer.reason(for: number, among: choices.listed.map { SeenTitle(slot: $0) })
+        default: row.cause
+        }
+      guard let title = cause.flatMap({ shelf.slots[$0].card?.title }) else {
+        return OfferReason(row: row.id, text: row.reason)
+      }
+      let name = title.text(in: visitor.language).title
+      let verb = visitor.taste.marks.thumbs[title.id] == .up ? "liked" : "watched"
+      let watched = "Because you \(verb) \(name)" + (name.last?.isPunctuation == true ? "" : ".")
+      return OfferReason(
+        row: row.id, text: row.kind == .fromYourList ? "Because \(name) is on your list." : watched, becauseOf: title.id
+      )
+    }
+  }
+
   private func firstPicks(_ request: WebRequest) async throws -> WebResponse {
     try await awaitShelf()
     let viewer = try shelf.viewer(of: request)
     let common = try await classes.rows(for: [viewer])
     let admits = shelf.filter(for: viewer)
-    let telling = recommender()?.recommender.firstPicks(Self.firstPicks) { shelf.number(of: $0).map(admits) ?? false }
+    let telling = model.scorer.firstPicks(Self.listedTitles, where: admits)
     // A viewer may know, and rate, a title that cannot be played here yet.
     let rows = common.rows.filter { $0.kind == .popular || $0.kind == .comingSoon }
-    let popular = rows.flatMap(\.picks).map { Int($0.number) }
-    let picks = ((telling ?? []).compactMap(shelf.number) + popular).picks(Self.firstPicks, where: admits)
-    return try videos(picks, request)
+    let popular = rows.flatMap(\.picks).map(Int.init)
+    return try videos((telling + popular).picks(Self.listedTitles, where: admits), request)
   }
 
-  private func videos(_ picks: [Row.Pick], _ request: WebRequest) throws -> WebResponse {
+  private func videos(_ picks: [Int32], _ request: WebRequest) throws -> WebResponse {
     var writer = ByteWriter()
     writer.append(utf8: "{")
     shelf.write(
-      videos: picks.prefix(Self.firstPicks).map { (Int($0.number), []) }, for: try shelf.viewer(of: request),
+      videos: picks.map { (Int($0), []) }, for: try shelf.viewer(of: request),
       in: try request.profile.language, to: &writer)
     writer.close(with: [])
     return WebResponse(200, json: writer.take())

@@ -19,15 +19,25 @@ struct Visitor {
   var known: (epoch: ProfileEpoch, until: Instant)?
   var personal = PersonalRows()
   /// What those rows were made of besides the above, and when; nil where they are to be made.
-  var made: (recommender: Int64?, rankings: Int, at: Instant)?
+  var made: (sources: RowSources, at: Instant)?
+  /// Impressions have changed the ranking. The rows follow at the next visit, and not while the viewer scrolls.
+  var hasNewDiscounts = false
   /// The shelf's `epoch` up to which Continue Watching is current. That row follows episodes at once.
   var shelfEpoch = 0
   /// The seeds of the experiments that know of its visit.
   var experiments: [Int64] = []
 }
 
+/// The versions of what all profiles' rows are made of.
+struct RowSources: Equatable {
+  var recommender: Int64?
+  var model: Int
+  var rankings: Int
+  var charts: Int
+}
+
 /// Loop-bound.
-public final class HomeService: PlayCounter, ShowcaseSource {
+public final class HomeService: ShowcaseSource {
   /// Plain CQL changes no epoch, and is shown after so long.
   private static let maxTasteAge = Duration.seconds(600)
   /// A single replica may have the epoch before it has the change.
@@ -43,7 +53,8 @@ public final class HomeService: PlayCounter, ShowcaseSource {
   let experiments: Experiments
   let collections: Collections
   let classes: ViewerClasses
-  let recommender: () -> (version: Int64, recommender: Recommender)?
+  let model: CurrentModel
+  let feedback: Feedback
   private let session: AvailableSession
   private let world: World
   private let maxCacheBytes: Int
@@ -58,18 +69,29 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     session: AvailableSession, shelf: Shelf, world: World, brand: Brand, settings: HomeSettings = HomeSettings(),
     recommender: @escaping () -> (version: Int64, recommender: Recommender)?
   ) {
-    (self.session, self.shelf, self.world, self.recommender) = (session, shelf, world, recommender)
+    self.session = session
+    self.shelf = shelf
+    self.world = world
+    model = CurrentModel(shelf: shelf, world: world, recommender: recommender)
     experiments = Experiments(session: session, world: world)
     collections = Collections(session: session, shelf: shelf, clock: world.clock)
     classes = ViewerClasses(shelf: shelf, collections: collections, brand: brand, world: world)
+    let takeRates = TakeRates(session: session, shelf: shelf, collections: collections, world: world) { [classes] in
+      classes.rankings.genres
+    }
+    feedback = Feedback(session: session, experiments: experiments, takeRates: takeRates, world: world)
     maxCacheBytes = settings.cacheBytes
   }
 
-  public static var tables: [ServiceTable] { Experiments.tables }
+  public static var tables: [ServiceTable] { Experiments.tables + [ImpressionTable.table, TakeRates.table] }
 
   public var jobs: [BackgroundJob] {
     [
       BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.classes.update() },
+      BackgroundJob("model_titles", every: .milliseconds(500)) { _ in try await self.model.update() },
+      BackgroundJob("write_take_counts", every: .seconds(5), acceptsOneReplica: true) { _ in
+        try await self.feedback.takeRates.writeIfDue()
+      },
       BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
       BackgroundJob("read_experiments", every: .seconds(3), acceptsOneReplica: true) { _ in
         try await self.experiments.read(maxAge: .seconds(1.5))
@@ -80,10 +102,16 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     ]
   }
 
-  /// Tells the experiments.
-  public func count(_ play: Play) async { try? await experiments.notePlay(by: play.profile.id) }
+  public func flush() async { try? await feedback.takeRates.write() }
 
-  public func forget(profile profileID: UUID) async throws { try await experiments.forget(profileID) }
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    try await feedback.data(about: person, before: milliseconds)
+  }
+
+  public func forget(profile profileID: UUID) async throws {
+    _ = visitors.remove(profileID)
+    try await feedback.forget(profileID)
+  }
 
   public var gauges: [ServiceGauge] {
     [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
@@ -101,14 +129,44 @@ public final class HomeService: PlayCounter, ShowcaseSource {
 
   // MARK: A request
 
-  /// - Parameter isDegraded: whether to use only what this node already knows of the profile.
+  /// - Parameters:
+  ///   - isDegraded: whether to use only what this node already knows of the profile.
+  ///   - isNewVisit: whether the request is for the top of the page.
   /// - Returns: also whether something of it is older than it should be, or missing.
-  func page(for request: WebRequest, isDegraded: Bool = false) async throws -> (page: Page, isPartial: Bool) {
+  func page(for request: WebRequest, isDegraded: Bool = false, isNewVisit: Bool = false) async throws
+    -> (page: Page, visitor: Visitor, isPartial: Bool)
+  {
+    let profile = try request.profile
+    var (visitor, common, isKnown) = try await visitor(profile, shelf.viewer(of: request), isDegraded: isDegraded)
+    counts.lately += 1
+    let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
+    if visitor.experiments != seeds {
+      world.spawner.spawn { try? await self.experiments.noteShown(to: profile.id) }
+      visitor.experiments = seeds
+      visitor.made = nil
+    }
+    if isNewVisit, visitor.hasNewDiscounts, !isDegraded { visitor.made = nil }
+    let hasChanged = followShelf(&visitor)
+    if isKnown, hasRows(visitor) {
+      if hasChanged { keep(&visitor, as: profile.id, common) }
+      counts.warm += 1
+    } else {
+      await world.inShortTurn { self.keep(&visitor, as: profile.id, common) }
+      if visitor.known == nil { counts.partial += 1 } else { counts.cold += 1 }
+    }
+    let page = Page(
+      visitor.personal, common, for: visitor.viewer, language: visitor.language, shelf,
+      layout: experiments.layout(for: profile.id))
+    return (page, visitor, visitor.known == nil || !classes.isWhole)
+  }
+
+  /// - Returns: also whether it needed no read.
+  private func visitor(_ profile: Profile, _ viewer: Viewer, isDegraded: Bool = false) async throws
+    -> (visitor: Visitor, common: CommonRows, isKnown: Bool)
+  {
     try await awaitShelf()
-    let (profile, viewer) = (try request.profile, try shelf.viewer(of: request))
     let common = try await classes.rows(for: [viewer])
     var visitor = visitors.get(profile.id) ?? Visitor(viewer: viewer)
-    counts.lately += 1
     if (visitor.viewer, visitor.language) != (viewer, profile.language) {
       (visitor.viewer, visitor.language, visitor.made) = (viewer, profile.language, nil)
     }
@@ -118,19 +176,32 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     } else if !isKnown {
       await read(profile, into: &visitor)
     }
-    let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
-    let hasChanged = followShelf(&visitor)
-    if isKnown, hasRows(visitor), visitor.experiments == seeds {
-      if hasChanged { keep(&visitor, as: profile.id, common) }
-      counts.warm += 1
-    } else {
-      if visitor.experiments != seeds { world.spawner.spawn { try? await self.experiments.noteShown(to: profile.id) } }
-      visitor.experiments = seeds
-      await world.inShortTurn { self.keep(&visitor, as: profile.id, common) }
-      if visitor.known == nil { counts.partial += 1 } else { counts.cold += 1 }
-    }
-    let page = Page(for: visitor, common, shelf, withheld: experiments.withheld(from: profile.id))
-    return (page, visitor.known == nil || !classes.isWhole)
+    return (visitor, common, isKnown)
+  }
+
+  /// For a title's own page.
+  func titles(like videoID: String, count: Int, _ request: WebRequest) async throws -> [Int32] {
+    let profile = try request.profile
+    let viewer = try shelf.viewer(of: request)
+    let (visitor, common, isKnown) = try await visitor(
+      profile, viewer, isDegraded: RequestContext.current?.shouldDegrade == true)
+    if !isKnown { store(visitor, as: profile.id) }
+    guard let number = shelf.number(of: videoID), shelf.filter(for: viewer)(number) else { return [] }
+    let disliked =
+      visitor.made != nil
+      ? visitor.personal.disliked
+      : Set(visitor.taste.marks.thumbs.filter { $1 == .down }.keys.compactMap(shelf.number).map(Int32.init))
+    return RowMaker(Choices(disliked: disliked), for: viewer, language: nil, shelf, common, model.scorer)
+      .moreLike(number, count: count)
+  }
+
+  /// Other nodes learn of it when they next read the whole profile.
+  func note(_ report: ImpressionReport, of profileID: UUID) {
+    guard var visitor = visitors.peek(profileID) else { return }
+    let before = visitor.taste.passed.discounts
+    visitor.taste.passed.add(report, shelf)
+    if visitor.taste.passed.discounts != before { visitor.hasNewDiscounts = true }
+    store(visitor, as: profileID)
   }
 
   /// A node that has just begun answers with the titles that it has read so far, once there are some.
@@ -177,30 +248,50 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     return true
   }
 
+  private var sources: RowSources {
+    RowSources(
+      recommender: model.recommenderVersion, model: model.version, rankings: classes.version, charts: shelf.chartsEpoch)
+  }
+
   private func hasRows(_ visitor: Visitor) -> Bool {
-    guard let made = visitor.made, made.recommender == recommender()?.version else { return false }
-    return made.rankings == classes.version || world.clock.now - made.at < Self.maxRowsAge
+    guard let made = visitor.made, made.sources.recommender == model.recommenderVersion else { return false }
+    if visitor.personal.lacksTitles, made.sources.model != model.version { return false }
+    return made.sources == sources || world.clock.now - made.at < Self.maxRowsAge
   }
 
   /// Makes its rows where they are due.
   private func keep(_ visitor: inout Visitor, as profileID: UUID, _ common: CommonRows) {
     if !hasRows(visitor) {
-      visitor.personal = rowMaker(for: visitor, common).make()
-      visitor.made = classes.isWhole ? (recommender()?.version, classes.version, world.clock.now) : nil
+      visitor.personal = personalRows(of: visitor, profileID, common)
+      visitor.made = classes.isWhole ? (sources, world.clock.now) : nil
+      visitor.hasNewDiscounts = false
     } else if let index = visitor.personal.rows.firstIndex(where: { $0.kind == .continueWatching }) {
-      visitor.personal.rows[index] = rowMaker(for: visitor, common).continueWatching()
+      visitor.personal.rows[index] = visitor.taste.continueWatching(for: visitor.viewer, shelf)
     }
     visitor.shelfEpoch = shelf.epoch
+    store(visitor, as: profileID)
+  }
+
+  private func store(_ visitor: Visitor, as profileID: UUID) {
     visitors.set(profileID, visitor, bytes: Int64(512 + visitor.taste.byteCount + visitor.personal.byteCount))
     visitors.evict(downTo: Int64(maxCacheBytes))
   }
 
-  func rowMaker(for visitor: Visitor, _ common: CommonRows) -> RowMaker {
-    RowMaker(
-      taste: visitor.taste, viewer: visitor.viewer, language: visitor.language, shelf: shelf,
-      admits: shelf.filter(for: visitor.viewer),
-      common: common, recommender: recommender()?.recommender,
-      nowMilliseconds: world.clock.wallMilliseconds)
+  private func personalRows(of visitor: Visitor, _ profileID: UUID, _ common: CommonRows) -> PersonalRows {
+    let taste = visitor.taste
+    let admits = shelf.filter(for: visitor.viewer)
+    var choices = Choices(taste, shelf, admits: admits)
+    let list = taste.myList(for: visitor.viewer, shelf)
+    choices.allListed = Set(list.picks)
+    let salt = Int64(choices.seen.count)
+    var made = RowMaker(choices, for: visitor.viewer, language: visitor.language, shelf, common, model.scorer)
+      .make(interleaving: visitor.experiments.isEmpty ? nil : experiments.interleaving(for: profileID, salt: salt))
+    made.rows += [taste.continueWatching(for: visitor.viewer, shelf), list]
+    let latest = [taste.watched.first?.videoID, taste.marks.list.first?.videoID].compactMap(\.self)
+    made.lacksTitles =
+      latest.contains { shelf.number(of: $0).map { admits($0) && model.scorer.knows($0) } != true }
+      || choices.history.contains { !model.scorer.knows($0.slot) }
+    return made
   }
 
   // MARK: The storefront
@@ -215,11 +306,17 @@ public final class HomeService: PlayCounter, ShowcaseSource {
 
   // MARK: Beside requests
 
+  /// Scores the pages that a recommender would give, by the viewings that it was not taught.
+  public func evaluate(_ recommender: Recommender, on profiles: [HeldOutProfile]) async throws -> [Evaluation] {
+    let scorer = try await model.scorer(with: recommender)
+    return try await PageEvaluation(scorer: scorer, shelf: shelf, classes: classes, session: session).run(on: profiles)
+  }
+
   /// A new recommender makes all rows old. Those of profiles that have come more than once are made off-peak.
   private func prepare(_ round: JobRound) async throws {
-    if expectedFor != recommender()?.version {
+    if expectedFor != model.recommenderVersion {
       expected = visitors.reusedKeys
-      expectedFor = recommender()?.version
+      expectedFor = model.recommenderVersion
     }
     let spare = Self.quietPages - counts.lately
     counts.lately = 0
@@ -231,6 +328,27 @@ public final class HomeService: PlayCounter, ShowcaseSource {
       keep(&visitor, as: id, common)
       counts.prepared += 1
       try await round.throttle(for: .milliseconds(10))
+    }
+  }
+}
+
+extension HomeService: PlayCounter, OriginCounter {
+  /// Tells the experiments.
+  public func count(_ play: Play) async { try? await experiments.notePlay(of: play.videoID, by: play.profile.id) }
+
+  public func count(startOf titleID: String, from origin: PlayOrigin, _ request: WebRequest) {
+    guard let profile = try? request.profile, profile.isCustomer else { return }
+    feedback.takeRates.count(playOf: titleID, from: origin)
+    guard origin.row == Row.Kind.forYou.rawValue || origin.row == "billboard",
+      experiments.interleaving(for: profile.id, salt: 0) != nil, let viewer = try? shelf.viewer(of: request),
+      let number = shelf.number(of: titleID)
+    else { return }
+    world.spawner.spawn { [self] in
+      // The draft is the same on every node, so one that has not served the page can repeat it.
+      guard case (var visitor, let common, _)? = try? await visitor(profile, viewer) else { return }
+      visitor.experiments = experiments.running.map(\.seed)
+      guard let side = personalRows(of: visitor, profile.id, common).sides[Int32(number)] else { return }
+      try? await experiments.noteStart(of: titleID, from: side, by: profile.id)
     }
   }
 }

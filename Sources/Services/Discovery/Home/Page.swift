@@ -10,8 +10,13 @@ import Web
 struct Page {
   /// A row shows so many at first, and as many again with each cursor.
   static let rowTitles = 12
-  /// Who has fewer favourites is shown the largest genres besides.
-  private static let minGenres = 3
+  /// What a viewer sees without scrolling, apart from Continue Watching.
+  static let screenRows = 3
+  static let screenTitles = 6
+  /// The top picks take so many before any other row takes one.
+  static let firstTopPicks = 8
+  /// A profile with fewer favourites is shown the largest genres besides.
+  static let minGenres = 3
 
   /// A row and what of it is shown.
   struct Stretch {
@@ -21,55 +26,89 @@ struct Page {
     /// The first one that was not looked at.
     var next = 0
 
-    var titles: [Int32] { places.map { row.picks[$0].number } }
+    var titles: [Int32] { places.map { row.picks[$0] } }
   }
 
   /// Empty ones too.
-  private(set) var stretches: [Stretch]
-  let billboard: Showcase.Billboard?
+  private(set) var stretches: [Stretch] = []
   private var taken = Set<Int32>(minimumCapacity: 256)
-  private let visitor: Visitor
+  private let personal: PersonalRows
+  private let common: CommonRows
+  private let viewer: Viewer
+  private let language: String?
   private let shelf: Shelf
   private let admits: (Int) -> Bool
 
-  /// - Parameter withheld: kinds of rows that this profile is not shown.
-  init(for visitor: Visitor, _ common: CommonRows, _ shelf: Shelf, withheld: [Row.Kind]) {
-    (self.visitor, self.shelf) = (visitor, shelf)
-    admits = shelf.filter(for: visitor.viewer)
-    billboard = common.choice.billboard(in: visitor.language, admits: admits)
-    var genres = visitor.personal.genres
-    for genre in common.genres.prefix(Self.minGenres) where genres.count < Self.minGenres && !genres.contains(genre) {
-      genres.append(genre)
+  init(
+    _ personal: PersonalRows, _ common: CommonRows, for viewer: Viewer, language: String?, _ shelf: Shelf,
+    layout: Layout = Layout()
+  ) {
+    self.personal = personal
+    self.common = common
+    self.viewer = viewer
+    self.language = language
+    self.shelf = shelf
+    admits = shelf.filter(for: viewer)
+    let rows = rows.filter { !layout.hides($0) }
+    stretches = order(of: rows, layout).map { Stretch(row: rows[$0]) }
+    let chosen = common.choice.rows.map { one in
+      let row = one.row(in: language)
+      return layout.hides(row) ? Stretch(row: row) : filledAlone(row)
     }
-    var rows = visitor.personal.rows + common.rows
-    // A cached row's heading may name a title that has been hidden since.
-    rows.removeAll { [admits] row in
-      row.kind == .becauseYouWatched && row.picks.first.map { $0.cause >= 0 && admits(Int($0.cause)) } != true
-    }
-    // Two spellings of a genre have one id.
-    for row in genres.map(common.row) where !rows.suffix(genres.count).contains(where: { $0.id == row.id }) {
-      rows.append(row)
-    }
-    stretches = []
-    stretches.reserveCapacity(rows.count)
-    // Until something has been played there is no top 10, and the popular titles take its place.
-    let minTopTen = common.isSmallCatalogue ? Row.Kind.top10.minTitles : 1
-    let hasTopTen = common.rows.contains { $0.kind == .top10 && $0.picks.count >= minTopTen }
-    var kinds = Row.Kind.allCases
-    if !hasTopTen, let top = kinds.firstIndex(of: .top10), let popular = kinds.firstIndex(of: .popular) {
-      kinds.swapAt(top, popular)
-    }
-    for kind in kinds where !withheld.contains(kind) {
-      for index in rows.indices where rows[index].kind == kind { stretches.append(Stretch(row: rows[index])) }
-    }
-    let collections = withheld.contains(.collection) ? [] : common.choice.rows
-    let chosen = collections.map { filledAlone($0.row(in: visitor.language)) }
-    if common.isSmallCatalogue { fillEachAlone() } else { deal(leading: hasTopTen ? .top10 : .popular, beside: chosen) }
+    if common.isSmallCatalogue { fillEachAlone() } else { deal(beside: chosen) }
     guard !chosen.isEmpty else { return }
     // Positions count the rows that are shown below Continue Watching.
     let isCounted = { (stretch: Stretch) in stretch.row.kind != .continueWatching && !stretch.places.isEmpty }
     stretches = stretches.filter { !isCounted($0) } + common.choice.place(chosen, among: stretches.filter(isCounted))
+    stretches.removeAll { layout.hides($0.row) }
+    if !layout.leading.isEmpty { stretches.sort { layout.place(of: $0.row) < layout.place(of: $1.row) } }
   }
+
+  // MARK: Rows
+
+  private var rows: [Row] {
+    var genres = personal.genres
+    for genre in common.genres.prefix(Self.minGenres) where genres.count < Self.minGenres && !genres.contains(genre) {
+      genres.append(genre)
+    }
+    // A cached row's heading may name a title that has been hidden since.
+    var rows = personal.rows.filter { $0.cause.map(admits) ?? true } + common.rows.map(ranked)
+    // Two spellings of a genre have one id.
+    for row in genres.map(common.row) where !rows.suffix(genres.count).contains(where: { $0.id == row.id }) {
+      rows.append(ranked(row))
+    }
+    return rows
+  }
+
+  /// A shared row, with the profile's own order in front.
+  private func ranked(_ shared: Row) -> Row {
+    guard var head = personal.heads[shared.id], !head.isEmpty else { return shared }
+    if personal.commonVersion != common.version, shared.kind.hasFixedTitles {
+      head.removeAll { !shared.picks.contains($0) }
+    }
+    var row = shared
+    row.picks = head + shared.picks
+    row.rankedCount = head.count
+    return row
+  }
+
+  private func order(of rows: [Row], _ layout: Layout) -> [Int] {
+    var kinds = Row.Kind.allCases
+    // Until something has been played there is no top 10, and the popular titles take its place.
+    let minTopTen = common.isSmallCatalogue ? Row.Kind.top10.minTitles : 1
+    if !common.rows.contains(where: { $0.kind == .top10 && $0.picks.count >= minTopTen }),
+      let top = kinds.firstIndex(of: .top10), let popular = kinds.firstIndex(of: .popular)
+    {
+      kinds.swapAt(top, popular)
+    }
+    let keys = rows.map { row in
+      let own = layout.isFixed ? nil : personal.order.firstIndex(of: row.id)
+      return (layout.place(of: row), own ?? .max, kinds.firstIndex(of: row.kind) ?? 0)
+    }
+    return rows.indices.sorted { keys[$0] < keys[$1] }
+  }
+
+  // MARK: Titles
 
   /// With its first titles, whichever other rows show them; or empty, if they are too few.
   private mutating func filledAlone(_ row: Row) -> Stretch {
@@ -91,23 +130,27 @@ struct Page {
     }
   }
 
-  /// Rows whose titles no others could replace take theirs. The others take turns, so that in a small catalogue each
-  /// gets some.
-  private mutating func deal(leading: Row.Kind, beside chosen: [Stretch]) {
+  /// Rows whose titles no others could replace take theirs, and then the first screen's rows. The others take turns,
+  /// so that each gets some.
+  private mutating func deal(beside chosen: [Stretch]) {
     var dealt = stretches
-    func rows(_ kind: Row.Kind) -> [Int] { stretches.indices.filter { stretches[$0].row.kind == kind } }
-    for index in rows(.continueWatching) + rows(.myList) { fill(&dealt[index], to: Self.rowTitles) }
-    // The leading row leaves one title to a row that has no others.
-    let top = rows(leading)
-    let because = rows(.becauseYouWatched)
-    let ten = top.flatMap { dealt[$0].row.picks.prefix(Self.rowTitles).map(\.number) }
-    for index in because
-    where dealt[index].row.picks.allSatisfy({ ten.contains($0.number) || taken.contains($0.number) }) {
+    func rows(_ kinds: Row.Kind...) -> [Int] { stretches.indices.filter { kinds.contains(stretches[$0].row.kind) } }
+    for index in rows(.continueWatching, .myList) { fill(&dealt[index], to: Self.rowTitles) }
+    // The first screen could leave these none.
+    for index in rows(.becauseYouWatched) where dealt[index].row.picks.count <= Self.rowTitles {
       fill(&dealt[index], to: 1)
     }
-    for index in top { fill(&dealt[index], to: Self.rowTitles) }
-    for stretch in chosen { taken.formUnion(stretch.titles) }
-    for index in because { fill(&dealt[index], to: 1) }
+    var screenRows = 0
+    for index in dealt.indices where screenRows < Self.screenRows && dealt[index].places.count < Self.rowTitles {
+      let kind = dealt[index].row.kind
+      let isLeading = screenRows == 0 && kind != .forYou
+      let count = kind == .forYou ? Self.firstTopPicks : Self.screenTitles
+      fill(&dealt[index], to: isLeading || kind == .top10 ? Self.rowTitles : count)
+      guard kind != .continueWatching, !dealt[index].places.isEmpty else { continue }
+      if screenRows == 0 { for stretch in chosen { taken.formUnion(stretch.titles) } }
+      screenRows += 1
+    }
+    for index in rows(.top10, .forYou) { fill(&dealt[index], to: Self.rowTitles) }
     for count in [1, 3, 6, Self.rowTitles] {
       for index in dealt.indices { fill(&dealt[index], to: count) }
     }
@@ -116,24 +159,66 @@ struct Page {
 
   private mutating func fill(_ stretch: inout Stretch, to count: Int) {
     let unwanted = unwanted(in: stretch.row.kind)
+    let picks = stretch.row.picks
+    let head = picks[..<stretch.row.rankedCount]
     stretch.places.reserveCapacity(Self.rowTitles)
-    while stretch.places.count < count, stretch.next < stretch.row.picks.count {
-      let number = stretch.row.picks[stretch.next].number
-      if !unwanted.contains(number), admits(Int(number)), taken.insert(number).inserted {
+    while stretch.places.count < count, stretch.next < picks.count {
+      let number = picks[stretch.next]
+      let isRepeated = stretch.next >= head.count && head.contains(number)
+      if !isRepeated, !taken.contains(number), !unwanted.contains(number), admits(Int(number)) {
+        taken.insert(number)
         stretch.places.append(stretch.next)
       }
       stretch.next += 1
     }
   }
 
+  /// In a small catalogue, the popular row is the one that has all titles.
+  private func unwanted(in kind: Row.Kind) -> Set<Int32> {
+    if kind == .popular, !common.fillsPage { return personal.disliked }
+    return kind.isDiscovery ? personal.seen : []
+  }
+
   /// A row from a place on; nil where the page has no such row.
   /// - Parameter isWhole: with the titles that other rows show.
   mutating func stretch(of id: String, from place: Int, isWhole: Bool) -> Stretch? {
     guard let first = stretches.first(where: { $0.row.id == id }) else { return nil }
+    let all = taken
+    defer { taken = all }
     if isWhole || first.row.kind == .collection { taken = [] } else { taken.subtract(first.titles) }
     var stretch = Stretch(row: first.row, next: place)
     fill(&stretch, to: Self.rowTitles)
     return stretch
+  }
+
+  /// Gives the top 10 the titles that other rows show too.
+  mutating func completeTopTen() {
+    guard let index = stretches.firstIndex(where: { $0.row.kind == .top10 }), !common.isSmallCatalogue else { return }
+    stretches[index] = stretch(of: stretches[index].row.id, from: 0, isWhole: true) ?? stretches[index]
+  }
+
+  /// The editors' choice, or else the page's first title that is new to the profile. Never one that it has finished or
+  /// turned down.
+  var billboard: ChosenBillboard? {
+    let begun = personal.rows.first { $0.kind == .continueWatching }?.picks ?? []
+    let chosen = common.choice.billboard(in: language) { number in
+      let pick = Int32(number)
+      return admits(number) && !personal.disliked.contains(pick)
+        && (!personal.seen.contains(pick) || begun.contains(pick))
+    }
+    if let chosen { return ChosenBillboard(videoID: shelf.slots[chosen.title].id, label: chosen.label) }
+    func first(where isWanted: (Int32) -> Bool) -> ChosenBillboard? {
+      for stretch in stretches {
+        for place in stretch.places {
+          let pick = stretch.row.picks[place]
+          guard !personal.seen.contains(pick), !begun.contains(pick), isWanted(pick) else { continue }
+          return ChosenBillboard(videoID: shelf.slots[Int(pick)].id, label: stretch.row.title, row: stretch.row.id)
+        }
+      }
+      return nil
+    }
+    func isPlayable(_ pick: Int32) -> Bool { shelf.isAvailable(Int(pick), to: viewer) }
+    return first { !personal.passedOver.contains($0) && isPlayable($0) } ?? first(where: isPlayable)
   }
 
   // MARK: In words
@@ -147,37 +232,24 @@ struct Page {
     writer.append(#","title":"# as StaticString)
     JSON.write(row.title, to: &writer)
     writer.uint8(UInt8(ascii: ","))
-    let videos = stretch.places.map { (Int(row.picks[$0].number), row.details.isEmpty ? [] : row.details[$0]) }
-    shelf.write(videos: videos, for: visitor.viewer, in: visitor.language, to: &writer)
-    let hasMore = stretch.next < row.picks.count
+    let videos = stretch.places.map { (Int(row.picks[$0]), row.details.isEmpty ? [] : row.details[$0]) }
+    shelf.write(videos: videos, for: viewer, in: language, to: &writer)
+    let head = row.picks[..<row.rankedCount]
+    let hasMore = (stretch.next..<max(stretch.next, row.picks.count)).contains {
+      $0 < head.count || !head.contains(row.picks[$0])
+    }
     writer.close(with: Self.cursors(ofRow: row.id, isWhole: isWhole).next(hasMore ? String(stretch.next) : nil))
   }
 
-  /// Why a title is offered: for each row that has it, first the one that shows it at once.
-  func reasons(for number: Int) -> [OfferReason] {
-    var reasons: [OfferReason] = []
+  /// The rows that have a title, first the one that shows it at once.
+  func rows(offering number: Int) -> [Row] {
+    var rows: [Row] = []
     for stretch in stretches where !stretch.places.isEmpty {
-      guard let place = stretch.row.picks.firstIndex(where: { $0.number == number }),
+      guard let place = stretch.row.picks.firstIndex(of: Int32(number)),
         !unwanted(in: stretch.row.kind).contains(Int32(number))
       else { continue }
-      let cause = Int(stretch.row.picks[place].cause)
-      let title = cause >= 0 && admits(cause) ? shelf.slots[cause].card?.title : nil
-      let reason = OfferReason(
-        row: stretch.row.id, text: title.map { sentence($0, stretch.row.kind) } ?? stretch.row.reason,
-        becauseOf: title?.id)
-      reasons.insert(reason, at: stretch.places.contains(place) ? 0 : reasons.count)
+      rows.insert(stretch.row, at: stretch.places.contains(place) ? 0 : rows.count)
     }
-    return reasons
-  }
-
-  private func sentence(_ cause: Title, _ kind: Row.Kind) -> String {
-    let name = cause.text(in: visitor.language).title
-    if kind == .fromYourList { return "Because \(name) is on your list." }
-    return "Because you \(visitor.taste.marks.thumbs[cause.id] == .up ? "liked" : "watched") \(name)"
-      + (name.last?.isPunctuation == true ? "" : ".")
-  }
-
-  private func unwanted(in kind: Row.Kind) -> Set<Int32> {
-    kind.isDiscovery ? visitor.personal.seen : kind == .popular ? visitor.personal.disliked : []
+    return rows
   }
 }

@@ -31,7 +31,7 @@ struct Rankings: Sendable {
 }
 
 /// Keeps the rankings current. For worker threads only: a copy would be as large as the catalogue.
-struct Ranker: Sendable {
+struct RankingUpdater: Sendable {
   /// What one update has done.
   struct Moves {
     /// By slot number.

@@ -5,7 +5,7 @@ import Titles
 
 /// A row with all the titles that it could show, the best first.
 struct Row {
-  /// In the order of the page.
+  /// In the order of a page that is not arranged for its profile.
   enum Kind: String, CaseIterable {
     case continueWatching = "continue_watching"
     case top10 = "top_10"
@@ -24,10 +24,13 @@ struct Row {
     /// Whether it is to bring something that the profile has not seen.
     var isDiscovery: Bool {
       switch self {
-      case .continueWatching, .myList, .top10, .popular, .collection: false
+      case .continueWatching, .myList, .top10, .collection: false
       default: true
       }
     }
+
+    /// Whether a profile's own order may hold only titles that the shared row still has.
+    var hasFixedTitles: Bool { self != .genre && self != .newReleases }
 
     /// A small catalogue's page leaves out a shorter row.
     var minTitles: Int {
@@ -39,15 +42,6 @@ struct Row {
     }
   }
 
-  /// Titles are named by their numbers on the shelf.
-  struct Pick {
-    var number: Int32
-    /// The title that speaks for it, where the row does not say all.
-    var cause: Int32 = -1
-
-    init(_ number: Int, cause: Int? = nil) { (self.number, self.cause) = (Int32(number), Int32(cause ?? -1)) }
-  }
-
   /// Those that a row holds for its further pages.
   static let maxTitles = 100
 
@@ -56,29 +50,40 @@ struct Row {
   var title: String
   /// Why a title is in it, as a sentence for the viewer.
   var reason: String
-  var picks: [Pick]
+  /// Titles' numbers on the shelf.
+  var picks: [Int32]
+  /// So many of the first picks were ranked for a profile. The others may repeat them.
+  var rankedCount = 0
+  /// The title that its heading names.
+  var cause: Int?
   /// More members of each pick's JSON, where there are any.
   var details: [[JSON.Member]] = []
 
   /// - Parameter subject: tells it from others of its kind.
   init(
     _ kind: Kind, of subject: String? = nil, _ title: String, why reason: String = "It is similar to titles you chose.",
-    _ picks: [Pick]
+    _ picks: [Int32]
   ) {
     (self.kind, self.title, self.reason, self.picks) = (kind, title, reason, picks)
     id = subject.map { "\(kind.rawValue)_\($0)" } ?? kind.rawValue
   }
 
+  /// A genre as it is in its row's ID.
+  static func subject(ofGenre genre: String) -> String {
+    String(genre.lowercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
+  }
+
   /// About.
-  var byteCount: Int { 256 + 2 * title.utf8.count + 8 * picks.count + 256 * details.count }
+  var byteCount: Int { 256 + 2 * title.utf8.count + 4 * picks.count + 256 * details.count }
 }
 
 extension Sequence<Int> {
   /// The first that are admitted, each once.
-  func picks(_ limit: Int = Row.maxTitles, where admits: (Int) -> Bool = { _ in true }) -> [Row.Pick] {
-    var (picks, taken): ([Row.Pick], Set<Int>) = ([], [])
+  func picks(_ limit: Int = Row.maxTitles, where admits: (Int) -> Bool = { _ in true }) -> [Int32] {
+    var picks: [Int32] = []
+    var taken: Set<Int> = []
     for number in self where admits(number) && taken.insert(number).inserted {
-      picks.append(Row.Pick(number))
+      picks.append(Int32(number))
       if picks.count >= limit { break }
     }
     return picks

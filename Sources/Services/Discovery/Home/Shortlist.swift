@@ -22,50 +22,50 @@ final class Shortlist: Sendable {
 /// For worker threads.
 struct ShortlistMaker {
   private let viewers: [(viewer: Viewer, reach: Reach)]
-  private let ranker: Ranker
+  private let updater: RankingUpdater
   private let slots: Shelf.Snapshot
 
   /// - Parameter viewers: a title is listed if one of them is shown it.
-  init(for viewers: [Viewer], _ ranker: Ranker, _ slots: Shelf.Snapshot) {
+  init(for viewers: [Viewer], _ updater: RankingUpdater, _ slots: Shelf.Snapshot) {
     self.viewers = viewers.map { ($0, Reach($0)) }
-    self.ranker = ranker
+    self.updater = updater
     self.slots = slots
   }
 
   func make() -> Shortlist {
-    Shortlist(Dictionary(uniqueKeysWithValues: ranker.rankings.shortlistedOrders.map { ($0, filled([], in: $0)) }))
+    Shortlist(Dictionary(uniqueKeysWithValues: updater.rankings.shortlistedOrders.map { ($0, filled([], in: $0)) }))
   }
 
   /// - Returns: nil if the moves leave it as it is.
-  func updated(_ old: Shortlist, by moves: Ranker.Moves) -> Shortlist? {
+  func updated(_ old: Shortlist, by moves: RankingUpdater.Moves) -> Shortlist? {
     var orders: [Order: [Int]] = [:]
-    for order in ranker.rankings.shortlistedOrders {
+    for order in updater.rankings.shortlistedOrders {
       orders[order] = old[order].map { updated($0, in: order, by: moves) } ?? filled([], in: order)
     }
     return old.has(only: orders) ? nil : Shortlist(orders)
   }
 
-  private func updated(_ old: [Int], in order: Order, by moves: Ranker.Moves) -> [Int] {
+  private func updated(_ old: [Int], in order: Order, by moves: RankingUpdater.Moves) -> [Int] {
     guard let entered = moves.entered[order] else { return old }
     let kept = old.filter { !moves.hasMoved[$0] }
     // A list that is not full has all there are. Of a full one, nothing is known after its last title.
     let isComplete = old.count < Row.maxTitles
     let known = isComplete ? entered.count : kept.last.map { count(upTo: $0, of: entered, in: order) } ?? 0
     let added = first(Row.maxTitles, of: entered[..<known], in: order)
-    let titles = Array(ranker.merge(added, into: kept, in: order).prefix(Row.maxTitles))
+    let titles = Array(updater.merge(added, into: kept, in: order).prefix(Row.maxTitles))
     return isComplete ? titles : filled(titles, in: order)
   }
 
   /// Continues a list after its last title.
   private func filled(_ titles: [Int], in order: Order) -> [Int] {
     guard titles.count < Row.maxTitles else { return titles }
-    let all = ranker.rankings[order]
+    let all = updater.rankings[order]
     let start = titles.last.map { count(upTo: $0, of: all, in: order) } ?? 0
     return titles + first(Row.maxTitles - titles.count, of: all[start...], in: order)
   }
 
   private func count(upTo last: Int, of sorted: [Int], in order: Order) -> Int {
-    sorted.partitionPoint { !ranker.precedes(last, $0, in: order) }
+    sorted.partitionPoint { !updater.precedes(last, $0, in: order) }
   }
 
   private func first(_ count: Int, of candidates: ArraySlice<Int>, in order: Order) -> [Int] {
@@ -79,7 +79,7 @@ struct ShortlistMaker {
 
   private func isOffered(_ number: Int, in order: Order) -> Bool {
     viewers.contains { viewer, reach in
-      guard ranker.standings[number]?.mayBeOffered(to: reach, in: order) == true else { return false }
+      guard updater.standings[number]?.mayBeOffered(to: reach, in: order) == true else { return false }
       let slot = slots[number]
       guard slot.isShown(to: viewer, at: slots.nowMilliseconds) else { return false }
       guard case .leaving = order else { return true }

@@ -25,9 +25,10 @@ final class Standing: Sendable {
 
   /// When time alone puts the title into another ranking; milliseconds since 1970.
   let expiresAt: Int64
+  /// A series is as new as its latest episode.
+  private let newSince: Int64
   private let id: String
   private let popularity: Int64
-  private let newSince: Int64
   private let year: Int64
   private let genres: [String]
   private let isPlayable: Bool
@@ -47,7 +48,6 @@ final class Standing: Sendable {
     isPlayable = slots.isAvailable(number, at: now)
     reach = Reach(slot.restrictions, at: now)
 
-    // A series is as new as its latest episode.
     newSince = slot.episodes.reduce(title.newSinceMilliseconds ?? .min) { latest, number in
       let episode = slots[number]
       guard let release = episode.card?.title.releaseMilliseconds, release > latest else { return latest }
@@ -62,6 +62,9 @@ final class Standing: Sendable {
     let laterEnd = slot.rights?.windows.compactMap(\.endsAt).filter { $0 >= horizon }.min()
     expiresAt = min(isAhead ? newSince : .max, laterEnd.map { $0 - Self.soonMilliseconds + 1 } ?? .max)
   }
+
+  /// Nil unless it is among the newest titles' ranking; milliseconds since 1970.
+  var playableSince: Int64? { isPlayable && isReleased ? newSince : nil }
 
   /// Those that have the title.
   var orders: [Order] {

@@ -42,6 +42,7 @@ struct Taste: Equatable {
   /// Half of it for a quorum, the rest for any replica.
   private static let patience = Duration.seconds(1)
   private static let historyRows = 20
+  private static let earliestRows = 2
   private static let maxBookmarks = 5000
   /// For more, reading everything is as cheap.
   private static let maxUpdatedTitles = 16
@@ -49,18 +50,24 @@ struct Taste: Equatable {
   /// The latest first, each title once.
   private(set) var watched: [Watched] = []
   private(set) var marks = Marks()
+  var passed = PassedTitles()
   /// By video ID.
   private(set) var detours: [String: Detour] = [:]
 
   /// The latest first.
   private var bookmarks: [Watched] = []
+  /// The latest row of each title that the history has without a bookmark, the latest first.
+  private var unbookmarked: [Watched] = []
   /// Where each title's rows among the latest of the history ended.
   private var history: [String: [Bookmark]] = [:]
   /// The start of the oldest of those rows; nil if they are the whole history.
   private var historyStartMilliseconds: Int64?
 
   /// About.
-  var byteCount: Int { 128 * (watched.count + bookmarks.count + history.count + detours.count) + marks.byteCount }
+  var byteCount: Int {
+    128 * (watched.count + bookmarks.count + unbookmarked.count + history.count + detours.count) + marks.byteCount
+      + passed.byteCount
+  }
 
   // MARK: Reading
 
@@ -68,19 +75,56 @@ struct Taste: Equatable {
   mutating func read(_ profileID: UUID, _ session: AvailableSession, _ shelf: Shelf) async -> Bool {
     let list = ListRows.all(of: profileID)
     let marked = Marks.all(of: profileID)
+    let impressions = ImpressionTable.latest(of: profileID)
     let reads = [
       ViewingTable.bookmarks(of: profileID, limit: Self.maxBookmarks).statement, Self.latestHistory(of: profileID),
-      list.statement, marked.statement,
+      list.statement, marked.statement, ViewingTable.earliestHistory(of: profileID, limit: Self.earliestRows).statement,
+      impressions.statement,
     ]
     let found = await session.attempt(reads, within: Self.patience)
+    var hasHistory = false
     if let all = try? found[0].map(Viewing.all), let latest = try? found[1].map(Viewing.all) {
       bookmarks = Self.latestFirst(all).map { Watched(all[$0], shelf) }
+      if let earliest = try? found[4].map(Viewing.all) {
+        let ends = latest.count < Self.historyRows ? [] : latest + earliest
+        hasHistory = await readUnbookmarked(ifAmong: ends, of: profileID, session, shelf)
+      }
       combineBookmarks(with: latest, shelf)
     }
     if let rows = try? found[2].map(list.decode), let all = try? found[3].map(marked.decode) {
       marks = Marks(rows, all)
     }
-    return found.allSatisfy { $0 != nil }
+    // A page does without them.
+    if let reports = try? found[5].map(impressions.decode) { passed = PassedTitles(reports, shelf) }
+    return hasHistory && found[2] != nil && found[3] != nil
+  }
+
+  /// Another system's rows have no bookmarks. They are the newest of the history or, after a move, its oldest. Only if
+  /// one of those lacks a bookmark is the whole history worth reading.
+  /// - Returns: false if that read failed.
+  private mutating func readUnbookmarked(
+    ifAmong ends: [Viewing], of profileID: UUID, _ session: AvailableSession, _ shelf: Shelf
+  ) async -> Bool {
+    guard !lackingBookmarks(among: ends).isEmpty else {
+      unbookmarked = []
+      return true
+    }
+    let read = ViewingTable.history(of: profileID, limit: Self.maxBookmarks).statement
+    guard let rows = try? await session.attempt([read], within: Self.patience)[0].map(Viewing.all) else { return false }
+    var lacking = lackingBookmarks(among: rows)
+    unbookmarked = rows.filter { lacking.remove($0.videoID) != nil }.map { Watched($0, shelf) }
+    return true
+  }
+
+  private func lackingBookmarks(among viewings: [Viewing]) -> Set<String> {
+    var lacking = Set(viewings.map(\.videoID))
+    // From both ends, where most of them are.
+    for index in 0..<(bookmarks.count + 1) / 2 {
+      if lacking.isEmpty { break }
+      lacking.remove(bookmarks[index].videoID)
+      lacking.remove(bookmarks[bookmarks.count - 1 - index].videoID)
+    }
+    return lacking
   }
 
   /// Rereads what has changed since an epoch, at which this was complete.
@@ -186,6 +230,7 @@ struct Taste: Equatable {
     for id in videoIDs {
       if let index = bookmarks.firstIndex(where: { $0.videoID == id }) { bookmarks.remove(at: index) }
     }
+    unbookmarked.removeAll { videoIDs.contains($0.videoID) }
     for viewing in current { Self.insert(Watched(viewing, shelf), into: &bookmarks) }
   }
 
@@ -193,12 +238,12 @@ struct Taste: Equatable {
   private mutating func combineBookmarks(with latest: [Viewing], _ shelf: Shelf) {
     history = Dictionary(grouping: latest, by: \.videoID).mapValues { $0.map(\.bookmark) }
     historyStartMilliseconds = latest.count < Self.historyRows ? nil : latest.last?.atMilliseconds
-    var lacking = Set(history.keys)
-    for one in bookmarks {
-      if lacking.isEmpty { break }
-      lacking.remove(one.videoID)
-    }
+    var lacking = lackingBookmarks(among: latest)
     watched = bookmarks
+    if !unbookmarked.isEmpty {
+      watched += unbookmarked.filter { history[$0.videoID] == nil }
+      watched.sort { $0.atMilliseconds > $1.atMilliseconds }
+    }
     for viewing in latest where lacking.remove(viewing.videoID) != nil {
       Self.insert(Watched(viewing, shelf), into: &watched)
     }

@@ -10,7 +10,7 @@ import World
 /// Loop-bound.
 final class ViewerClasses {
   private final class SharedRanker: Sendable {
-    let ranker = Mutex(Ranker())
+    let updater = Mutex(RankingUpdater())
   }
 
   private struct Update: Sendable {
@@ -33,7 +33,7 @@ final class ViewerClasses {
   private var shortlists: [[Viewer]: Shortlist] = [:]
   private var entries = S3FIFO<[Viewer], CommonRows?>()
   private let shared = SharedRanker()
-  /// One worker at a time has the ranker, so that each shortlist is of the rankings that the next update starts from.
+  /// One worker at a time has the updater, so that each shortlist is of the rankings that the next update starts from.
   private let turns = Turns<Bool>()
   private let shelf: Shelf
   private let collections: Collections
@@ -60,11 +60,11 @@ final class ViewerClasses {
     let wasWhole = shelf.isWhole
     let changed = shelf.changes(since: rankings.epoch)
     let update = try await shelf.read(on: workers) { [shared, shortlists] slots in
-      shared.ranker.withLock { ranker in
-        let moves = ranker.update(changed, in: slots)
-        var update = Update(rankings: ranker.rankings, rankedTitles: moves.titleCount)
+      shared.updater.withLock { updater in
+        let moves = updater.update(changed, in: slots)
+        var update = Update(rankings: updater.rankings, rankedTitles: moves.titleCount)
         for (viewers, old) in shortlists {
-          update.shortlists[viewers] = ShortlistMaker(for: viewers, ranker, slots).updated(old, by: moves)
+          update.shortlists[viewers] = ShortlistMaker(for: viewers, updater, slots).updated(old, by: moves)
         }
         return update
       }
@@ -101,7 +101,7 @@ final class ViewerClasses {
     try await world.spawner.sleep(.zero)
     if let known = shortlists[viewers] { return known }
     let made = try await shelf.read(on: workers) { [shared] slots in
-      shared.ranker.withLock { ShortlistMaker(for: viewers, $0, slots).make() }
+      shared.updater.withLock { ShortlistMaker(for: viewers, $0, slots).make() }
     }
     shortlists[viewers] = made
     keep(nil, for: viewers, bytes: made.byteCount)
@@ -112,7 +112,7 @@ final class ViewerClasses {
     let known = entries.peek(viewers)??.featured
     let featured =
       known.flatMap { $0.isCurrent(with: collections) ? $0 : nil } ?? FeaturedTitles(for: viewers, collections, shelf)
-    let rows = CommonRows(shortlist, featured, service: brand.identity.name) { [weak self] in
+    let rows = CommonRows(shortlist, featured, service: brand.identity.name, version: counts.rows) { [weak self] in
       self?.rankings ?? Rankings()
     }
     counts.rows += 1

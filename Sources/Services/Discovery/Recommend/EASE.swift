@@ -13,10 +13,8 @@ public struct EASESettings: Sendable {
   /// How many titles, the most watched first, are solved together. Takes four bytes times its square of memory, and
   /// its cube in multiplications.
   public var coreTitles = 8_192
-  /// For how many titles each title speaks, or against, at most. Catalogues of up to `denseTitles` keep all.
+  /// For how many titles each title speaks, or against, at most.
   public var kept = 200
-
-  static let denseTitles = 2_048
 
   public init() {}
 }
@@ -53,15 +51,14 @@ struct EASECore {
 }
 
 extension EASESettings {
-  func weights(_ matrix: ViewingMatrix) -> Weights {
-    guard !matrix.titles.isEmpty else { return .none }
+  func weights(_ matrix: ViewingMatrix) -> SparseRows {
+    guard !matrix.titles.isEmpty else { return SparseRows(emptyRows: 0) }
     let core = EASECore(matrix, self)
     let count = matrix.titles.count
-    if core.titles.count == count, count <= Self.denseTitles { return .dense(core.denseWeights()) }
     var strongest = StrongestWeights(rows: count, columnCount: count, kept: kept)
     var rare = RareTitles(matrix, core, regularization: regularization)
     rare.offerWeights(to: &strongest)
-    return .sparse(strongest.finish(scales: rare.scales))
+    return strongest.finish(scales: rare.scales)
   }
 }
 
@@ -69,13 +66,5 @@ extension EASECore {
   /// How much having seen the title at one place of the core speaks for that at another.
   func weight(from seen: Int, to recommended: Int) -> Float {
     seen == recommended ? 0 : Float(-inverse[seen, recommended] / inverse[recommended, recommended])
-  }
-
-  fileprivate func denseWeights() -> DenseWeights {
-    var weights = DenseWeights(count: titles.count)
-    for (row, seen) in titles.enumerated() {
-      for (column, recommended) in titles.enumerated() { weights[seen, recommended] = weight(from: row, to: column) }
-    }
-    return weights
   }
 }

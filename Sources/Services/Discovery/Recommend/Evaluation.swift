@@ -1,6 +1,22 @@
 // How good recommendations are, by what the same people watched besides.
 
+import Base
 import Glibc
+
+/// A profile whose latest viewings were kept from the training.
+public struct HeldOutProfile: Sendable {
+  public let accountID: UUID
+  /// The earlier viewings, the latest first.
+  public let history: [SeenTitle]
+  /// Slots.
+  public let heldOut: Set<Int>
+
+  public init(accountID: UUID, history: [SeenTitle], heldOut: Set<Int>) {
+    self.accountID = accountID
+    self.history = history
+    self.heldOut = heldOut
+  }
+}
 
 /// Measures over profiles, of what was kept from the training and then found among the first recommendations.
 public struct Evaluation: Equatable, Sendable {
@@ -8,11 +24,12 @@ public struct Evaluation: Equatable, Sendable {
   static let recallDepth = 20
   static let gainDepth = 10
 
+  public let subject: String
   public private(set) var profiles = 0
   private var recalls = 0.0
   private var gains = 0.0
 
-  public init() {}
+  public init(of subject: String = "") { self.subject = subject }
 
   /// Recall@20: the share of what was to be found, of 20 titles at most, that is among the first 20. The mean over
   /// profiles.
@@ -24,9 +41,9 @@ public struct Evaluation: Equatable, Sendable {
 
   /// Counts a profile.
   /// - Parameters:
-  ///   - recommended: ids, the best first; 20 of them are looked at.
+  ///   - recommended: slots, the best first; 20 of them are looked at.
   ///   - watched: what the profile has watched that was kept from the training. Without any it does not count.
-  public mutating func add(recommended: [String], watched: Set<String>) {
+  public mutating func add(recommended: [Int], watched: Set<Int>) {
     guard !watched.isEmpty else { return }
     profiles += 1
     let hits = recommended.prefix(Self.recallDepth).map(watched.contains)

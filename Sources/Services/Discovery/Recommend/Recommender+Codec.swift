@@ -15,18 +15,21 @@ public enum RecommenderFileError: Error, Equatable, Sendable {
 
 extension Recommender {
   private static let magic: UInt32 = 0x4D51_5243  // "MQRC"
-  /// Raised whenever the bytes change, or what they mean.
-  private static let version: UInt32 = 1
+  /// Raised whenever the bytes change, or what they mean. Version 1 has no successors.
+  private static let version: UInt32 = 2
   private static let checksumBytes = 8
 
+  /// Without successors it is of version 1, which the previous release can read.
   public var encoded: [UInt8] {
+    let hasSuccessors = !successors.values.isEmpty
     var writer = ByteWriter()
     writer.uint32(Self.magic)
-    writer.uint32(Self.version)
+    writer.uint32(hasSuccessors ? Self.version : 1)
     writer.count(titles.count)
     for title in titles { writer.lengthPrefixed(title) }
     writer.floats(popularity)
     weights.encode(to: &writer)
+    if hasSuccessors { successors.encode(to: &writer) }
     writer.uint64(XXH3.hash(writer.bytes))
     return writer.take()
   }
@@ -36,7 +39,7 @@ extension Recommender {
       throw .notARecommender
     }
     let version = Self.uint32(bytes, at: 4)
-    guard version == Self.version else { throw .otherVersion(version) }
+    guard 1...Self.version ~= version else { throw .otherVersion(version) }
     do throws(DecodeError) {
       self = try bytes.withReader { (reader) throws(DecodeError) in try Self.decoded(&reader, bytes) }
     } catch {
@@ -54,7 +57,8 @@ extension Recommender {
     guard sum == UInt64(uint32(bytes, at: end)) << 32 | UInt64(uint32(bytes, at: end + 4)) else {
       throw .badValue("checksum")
     }
-    _ = try reader.uint64()  // the magic number and the version
+    _ = try reader.uint32()  // the magic number
+    let version = try reader.uint32()
     // Each title has a byte for its length, so a count beyond the bytes is refused before memory is taken for it.
     let count = try reader.count(max: reader.remaining)
     var titles: [String] = []
@@ -65,44 +69,45 @@ extension Recommender {
       titles.append(title)
     }
     let popularity = try reader.floats(count)
-    let weights = try Weights(from: &reader, titles: count)
+    guard popularity.allSatisfy({ $0 >= 0 }) else { throw .badValue("popularity") }
+    let weights = try SparseRows(from: &reader, titles: count)
+    let successors = version > 1 ? try SparseRows(from: &reader, titles: count) : SparseRows(emptyRows: count)
     guard reader.remaining == checksumBytes else { throw .badLength(reader.remaining) }
-    return Recommender(titles: titles, popularity: popularity, weights: weights)
-  }
-}
-
-extension Weights {
-  fileprivate func encode(to writer: inout ByteWriter) {
-    switch self {
-    case .none: writer.uint8(0)
-    case .dense(let weights):
-      writer.uint8(1)
-      writer.floats(weights.values)
-    case .sparse(let rows):
-      writer.uint8(2)
-      for row in rows.indicesOfRows { writer.count(rows[row].count) }
-      for column in rows.columns { writer.uint32(column) }
-      writer.floats(rows.values)
-    }
-  }
-
-  fileprivate init(from reader: inout ByteReader, titles: Int) throws(DecodeError) {
-    switch try reader.uint8() {
-    case 0: self = .none
-    case 1:
-      let (count, isTooLarge) = titles.multipliedReportingOverflow(by: titles)
-      guard !isTooLarge, let weights = DenseWeights(count: titles, values: try reader.floats(count)) else {
-        throw .badLength(titles)
-      }
-      self = .dense(weights)
-    case 2: self = .sparse(try SparseRows(from: &reader, titles: titles))
-    default: throw .badValue("kind of weights")
-    }
+    return Recommender(titles: titles, popularity: popularity, weights: weights, successors: successors)
   }
 }
 
 extension SparseRows {
+  private enum Form: UInt8 {
+    /// Earlier releases wrote the first two.
+    case empty, dense, sparse
+  }
+
+  fileprivate func encode(to writer: inout ByteWriter) {
+    writer.uint8(Form.sparse.rawValue)
+    for row in indicesOfRows { writer.count(self[row].count) }
+    for column in columns { writer.uint32(column) }
+    writer.floats(values)
+  }
+
   fileprivate init(from reader: inout ByteReader, titles: Int) throws(DecodeError) {
+    switch Form(rawValue: try reader.uint8()) {
+    case .empty: self.init(emptyRows: titles)
+    case .dense: try self.init(dense: &reader, titles: titles)
+    case .sparse: try self.init(sparse: &reader, titles: titles)
+    case nil: throw .badValue("kind of weights")
+    }
+  }
+
+  private init(dense reader: inout ByteReader, titles: Int) throws(DecodeError) {
+    self.init(columnCount: titles)
+    for _ in 0..<titles {
+      for (column, value) in try reader.floats(titles).enumerated() where value != 0 { append(value, at: column) }
+      endRow()
+    }
+  }
+
+  private init(sparse reader: inout ByteReader, titles: Int) throws(DecodeError) {
     var lengths: [Int] = []
     lengths.reserveCapacity(titles)
     for _ in 0..<titles { lengths.append(try reader.count(max: titles)) }

@@ -1,14 +1,14 @@
 // What viewings have taught: made on any thread, read on every other, never changed. A newer one takes its place.
 
-/// Recommends titles to whoever has watched some, and says why.
+/// How much having seen one title (row) speaks for another (column).
 public struct Recommender: Equatable, Sendable {
   /// How it learns.
   public enum Method: Sendable {
     /// The same titles for all, the most watched first.
     case popularity
-    /// What the same people watched (`NeighbourSettings`). Trained fast, also where all titles are new.
+    /// What the same people watched (`NeighbourSettings`). A baseline for `marquee recommend evaluate`.
     case neighbours(NeighbourSettings)
-    /// EASE^R: the best of the three (`EASESettings`).
+    /// EASE^R (`EASESettings`), and what was watched next where the viewings have times.
     case ease(EASESettings)
   }
 
@@ -16,31 +16,29 @@ public struct Recommender: Equatable, Sendable {
   let titles: [String]
   /// For each title the weights of all who watched it.
   let popularity: [Float]
-  let weights: Weights
-  /// Where each id stands in `titles`.
-  let numbers: [String: Int]
-  /// Numbers of titles, the most watched first.
-  let ranking: [Int]
+  /// Whenever it was seen. Below 0 it speaks against the other title.
+  let weights: SparseRows
+  /// If it was seen just before.
+  let successors: SparseRows
 
   /// Learns from viewings. The same viewings give the same recommender, whatever order they came in.
   public init(_ viewings: Viewings, by method: Method = .ease(EASESettings())) {
     let matrix = viewings.matrix()
-    let weights: Weights =
-      switch method {
-      case .popularity: .none
-      case .neighbours(let settings): .sparse(settings.weights(matrix))
-      case .ease(let settings): settings.weights(matrix)
-      }
-    self.init(titles: matrix.titles, popularity: matrix.popularity, weights: weights)
+    let none = SparseRows(emptyRows: matrix.titles.count)
+    titles = matrix.titles
+    popularity = matrix.popularity
+    switch method {
+    case .popularity: weights = none
+    case .neighbours(let settings): weights = settings.weights(matrix)
+    case .ease(let settings): weights = settings.weights(matrix)
+    }
+    successors = if case .ease = method { Successors.weights(matrix) } else { none }
   }
 
-  init(titles: [String], popularity: [Float], weights: Weights) {
+  init(titles: [String], popularity: [Float], weights: SparseRows, successors: SparseRows) {
     self.titles = titles
     self.popularity = popularity
     self.weights = weights
-    numbers = Dictionary(titles.enumerated().map { ($1, $0) }) { first, _ in first }
-    ranking = titles.indices.sorted {
-      popularity[$0] == popularity[$1] ? $0 < $1 : popularity[$0] > popularity[$1]
-    }
+    self.successors = successors
   }
 }

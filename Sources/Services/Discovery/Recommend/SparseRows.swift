@@ -10,6 +10,12 @@ struct SparseRows: Equatable, Sendable {
 
   init(columnCount: Int) { self.columnCount = columnCount }
 
+  /// Square.
+  init(emptyRows count: Int) {
+    columnCount = count
+    starts = Array(repeating: 0, count: count + 1)
+  }
+
   var count: Int { starts.count - 1 }
   var indicesOfRows: Range<Int> { 0..<count }
 
@@ -24,6 +30,21 @@ struct SparseRows: Equatable, Sendable {
   }
 
   mutating func endRow() { starts.append(UInt32(columns.count)) }
+
+  /// The product of a row and a vector that has a value for each column.
+  @inline(__always)
+  func product(ofRow row: Int, with vector: (Int) -> Float) -> Float {
+    let columns = columns.span.extracting(self[row])
+    let values = values.span.extracting(self[row])
+    var sum: Float = 0
+    for index in columns.indices { sum += values[index] * vector(Int(columns[index])) }
+    return sum
+  }
+
+  /// Zero where nothing is stored.
+  func value(row: Int, column: Int) -> Float {
+    self[row].first { columns[$0] == column }.map { values[$0] } ?? 0
+  }
 
   /// Columns as rows.
   func transposed() -> SparseRows {

@@ -9,6 +9,8 @@ struct Liking: Equatable, Sendable {
   var weight: Float = 0
   /// False if it was only rated.
   var isWatched = false
+  /// When it was last watched, since 1970; 0 for none.
+  var seconds: UInt32 = 0
 }
 
 struct Audience: Sendable {
@@ -17,17 +19,14 @@ struct Audience: Sendable {
   /// By profile. One that is missing, as in a history that was written by CQL, counts as an account of its own.
   let accounts: [UUID: UUID]
 
-  /// Only those of titles that enough accounts have watched.
-  var sharedWeights: [UUID: [Int32: Float]] {
+  /// The titles that enough accounts have watched.
+  var sharedTitles: Set<Int32> {
     var watchers: [Int32: Set<UUID>] = [:]
     for (profileID, titles) in likings {
       for (title, liking) in titles where liking.isWatched && (watchers[title]?.count ?? 0) < ViewingRule.minAccounts {
         watchers[title, default: []].insert(accounts[profileID] ?? profileID)
       }
     }
-    return likings.compactMapValues { titles in
-      let shared = titles.filter { watchers[$0.key]?.count == ViewingRule.minAccounts }
-      return shared.isEmpty ? nil : shared.mapValues(\.weight)
-    }
+    return Set(watchers.filter { $1.count == ViewingRule.minAccounts }.keys)
   }
 }

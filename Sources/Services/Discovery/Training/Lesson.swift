@@ -1,77 +1,70 @@
-// One training, on any thread: each method learns from all but a few viewings, and is measured on those.
+// One training, on any thread. It learns from all but some profiles' latest viewings, which measure it afterwards.
 
 import Base
 import Recommend
 
 struct Lesson: Sendable {
   /// A node has its store to run: half the titles in the inverse take a quarter of the time and memory, and lose
-  /// little (Cluster/docs/design/services.md, "Home page and recommendations").
+  /// little (Cluster/docs/design/recommendations.md).
   private static let coreTitles = 4096
-  /// One profile in so many has every fifth of its viewings held back, and no more than `maxTested`.
+  /// One profile in so many has the latest fifth of its viewings held out, and no more than `maxTested`.
   private static let testedOneIn = 10
   private static let maxTested = 1000
   /// Measures over fewer say nothing.
   private static let minTested = 20
-  /// EASE^R is the best where it is measured well, so another has to be better than by chance.
-  private static let margin = 1.1
 
   let recommender: Recommender
   let bytes: [UInt8]
-  /// `profiles`, `viewings`, `method`, and `measures` by method where there were enough.
+  let tests: [HeldOutProfile]
+  /// `profiles`, `viewings`, `bytes` and `method`.
   let report: TrainingReport
 
-  /// - Parameter likings: by profile, then by the title's place in `ids`.
-  init(_ likings: [UUID: [Int32: Float]], ids: [String]) {
-    let profiles = likings.sorted { $0.key < $1.key }
+  /// - Parameters:
+  ///   - ids: by number on the shelf.
+  ///   - learnsSequences: false while nodes of the previous release must read it.
+  init(_ audience: Audience, ids: [String], learnsSequences: Bool) {
+    let shared = audience.sharedTitles
+    let profiles = audience.likings.sorted { $0.key < $1.key }
     let step = max(Self.testedOneIn, profiles.count / Self.maxTested)
-    let tested = Set(stride(from: 0, to: profiles.count, by: step).filter { profiles[$0].value.count >= 5 })
-    var (viewings, tests) = (Viewings(), [Test]())
-    for (index, (profile, titles)) in profiles.enumerated() {
-      var seen = titles.map { SeenTitle(ids[Int($0)], weight: $1) }.filter { $0.weight > 0 }
-      if tested.count >= Self.minTested, tested.contains(index) {
-        tests.append(Test(seen, of: profile))
-        seen = tests[tests.count - 1].seen
+    var tests: [Int: HeldOutProfile] = [:]
+    for index in stride(from: 0, to: profiles.count, by: step) {
+      let (id, titles) = profiles[index]
+      tests[index] = Self.test(of: titles, accountID: audience.accounts[id] ?? id, ids: ids)
+    }
+    if tests.count < Self.minTested { tests = [:] }
+
+    var viewings = Viewings()
+    var counts = (profiles: 0, viewings: 0)
+    for (index, (id, titles)) in profiles.enumerated() {
+      let heldOut = tests[index]?.heldOut ?? []
+      let before = counts.viewings
+      for (title, liking) in titles where shared.contains(title) {
+        counts.viewings += 1
+        guard !heldOut.contains(Int(title)) else { continue }
+        let seconds = learnsSequences ? liking.seconds : 0
+        viewings.add(profile: id, title: ids[Int(title)], weight: liking.weight, seconds: seconds)
       }
-      for one in seen { viewings.add(profile: profile, title: one.id, weight: one.weight) }
+      if counts.viewings > before { counts.profiles += 1 }
     }
     var settings = EASESettings()
     settings.coreTitles = Self.coreTitles
-    let ease = Candidate("ease", Recommender(viewings, by: .ease(settings)), tests)
-    let neighbours = Candidate("neighbours", Recommender(viewings, by: .neighbours(NeighbourSettings())), tests)
-    let popularity = Candidate("popularity", Recommender(viewings, by: .popularity), tests)
-    let best = neighbours.measures.gain > Self.margin * ease.measures.gain ? neighbours : ease
-    recommender = best.recommender
+    recommender = Recommender(viewings, by: .ease(settings))
     bytes = recommender.encoded
-    report = TrainingReport(
-      profiles: profiles.count, viewings: profiles.reduce(0) { $0 + $1.value.count }, bytes: bytes.count,
-      method: best.name, measures: tests.isEmpty ? [] : [popularity, neighbours, ease].map(\.measure))
+    self.tests = tests.sorted { $0.key < $1.key }.map(\.value)
+    report = TrainingReport(profiles: counts.profiles, viewings: counts.viewings, bytes: bytes.count, method: "ease")
   }
-}
 
-private struct Test {
-  var seen: [SeenTitle]
-  var heldBack: Set<String>
-
-  init(_ all: [SeenTitle], of profile: UUID) {
-    var dice = SeededGenerator(seed: profile.low)
-    let mixed = all.sorted { $0.id < $1.id }.shuffled(using: &dice)
-    heldBack = Set(mixed.prefix(all.count / 5).map(\.id))
-    seen = Array(mixed.dropFirst(all.count / 5))
-  }
-}
-
-private struct Candidate {
-  var name: String
-  var recommender: Recommender
-  var measures = Evaluation()
-
-  init(_ name: String, _ recommender: Recommender, _ tests: [Test]) {
-    (self.name, self.recommender) = (name, recommender)
-    for test in tests {
-      measures.add(
-        recommended: recommender.recommendations(after: test.seen, limit: 20).map(\.id), watched: test.heldBack)
+  /// Nil for fewer than five viewings.
+  private static func test(of titles: [Int32: Liking], accountID: UUID, ids: [String]) -> HeldOutProfile? {
+    let latestFirst = titles.filter { $1.isWatched && $1.weight > 0 }.sorted {
+      ($0.value.seconds, ids[Int($0.key)]) > ($1.value.seconds, ids[Int($1.key)])
     }
+    let count = latestFirst.count / 5
+    guard count > 0 else { return nil }
+    let history = latestFirst.dropFirst(count).enumerated().map { age, one in
+      SeenTitle(slot: Int(one.key), weight: one.value.weight, age: age)
+    }
+    return HeldOutProfile(
+      accountID: accountID, history: history, heldOut: Set(latestFirst.prefix(count).map { Int($0.key) }))
   }
-
-  var measure: TrainingReport.Measure { .init(method: name, recall: measures.recall, gain: measures.gain) }
 }

@@ -95,7 +95,10 @@ final class Likings {
   private func takeViewing(_ row: ViewingRow) throws {
     let videoID = try row.videoID
     guard let weight = shelf[videoID]?.card?.title.liking(by: try row.bookmark, shelf) else { return }
-    update(try row.profileID, videoID) { $0 = Liking(weight: max($0.weight, weight), isWatched: true) }
+    let seconds = UInt32(clamping: try row.atMilliseconds / 1000)
+    update(try row.profileID, videoID) {
+      $0 = Liking(weight: max($0.weight, weight), isWatched: true, seconds: max($0.seconds, seconds))
+    }
   }
 
   private func takeThumb(_ rating: Marks.Rating) {

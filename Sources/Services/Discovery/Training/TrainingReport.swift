@@ -10,7 +10,7 @@ public struct TrainingReport: APIObject, Sendable {
     public var gain = 0.0
 
     public mutating func list(_ field: inout APIFields) {
-      field("method", &method)
+      field("method", &method, "popularity, as a baseline; top_picks; or first_screen, three rows of six.")
       field("recall_at_20", &recall)
       field("ndcg_at_10", &gain)
     }
@@ -35,7 +35,7 @@ public struct TrainingReport: APIObject, Sendable {
     field("viewings", &viewings)
     field("bytes", &bytes)
     field("method", &method)
-    field("measures", &measures)
+    field("measures", &measures, "Of some profiles' pages, by their latest viewings, which the model was not taught.")
     field("is_training", &isTraining)
   }
 }

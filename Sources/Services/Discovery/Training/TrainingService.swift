@@ -19,6 +19,9 @@ public final class TrainingService {
   /// A trainer rests so many times as long as it has worked.
   private static let restFactor = 50
 
+  /// Scores what viewers would be shown with a recommender.
+  public typealias Evaluator = (Recommender, [HeldOutProfile]) async throws -> [Evaluation]
+
   /// What stands in the store.
   private struct Published {
     var version: Int64 = 0
@@ -40,11 +43,16 @@ public final class TrainingService {
   private let shelf: Shelf
   private let world: World
   private let nodeCount: () -> Int
+  private let level: () -> FeatureLevel
+  private let evaluate: Evaluator
 
   /// - Parameter holder: names this node.
   public init(
-    session: AvailableSession, shelf: Shelf, world: World, holder: String, nodeCount: @escaping () -> Int = { 1 }
+    session: AvailableSession, shelf: Shelf, world: World, holder: String, nodeCount: @escaping () -> Int = { 1 },
+    level: @escaping () -> FeatureLevel = { .newest }, evaluate: @escaping Evaluator = { _, _ in [] }
   ) {
+    self.level = level
+    self.evaluate = evaluate
     self.nodeCount = nodeCount
     self.session = session.acceptingOneReplica
     self.shelf = shelf
@@ -117,9 +125,11 @@ public final class TrainingService {
 
   private func train(under lease: Lease, _ round: JobRound) async throws {
     let began = world.clock.now
+    let learnsSequences = level().allows(.viewingSequences)
     let lesson = try await shelf.read(on: world.workers) { [audience = likings.audience] slots in
-      Lesson(audience.sharedWeights, ids: slots.map(\.id))
+      Lesson(audience, ids: slots.map(\.id), learnsSequences: learnsSequences)
     }
+    let evaluations = lesson.tests.isEmpty ? [] : try await evaluate(lesson.recommender, lesson.tests)
     let took = world.clock.now - began
     let starts = Array(stride(from: 0, to: lesson.bytes.count, by: Self.partBytes))
     for (part, start) in starts.enumerated() {
@@ -132,6 +142,7 @@ public final class TrainingService {
     let before = try await published(in: session)
     let now = world.clock.wallMilliseconds
     var report = lesson.report
+    report.measures = evaluations.map { .init(method: $0.subject, recall: $0.recall, gain: $0.gain) }
     report.version = lease.fence
     report.trainedAtMilliseconds = now
     report.trainingMilliseconds = took.wholeMilliseconds

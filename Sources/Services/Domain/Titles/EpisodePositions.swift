@@ -70,6 +70,12 @@ public struct EpisodePositions {
     self.spawner = spawner
   }
 
+  /// After rows were added to the history from elsewhere. The next read of the series copies them here.
+  public static func searchAgain(for seriesID: String, of profileID: UUID) -> SimpleStatement {
+    SimpleStatement(
+      delete + " AND series_id = ? AND episode_id = ?", [.uuid(profileID), .text(seriesID), .text(searchMark)])
+  }
+
   // MARK: Reading
 
   /// - Parameters:

@@ -104,6 +104,7 @@ extension Marks {
   private static let momentSeconds = 730 * 86_400
   private static let select =
     "SELECT video_id, thumb, unlisted_at, hidden_at FROM marquee.title_marks WHERE profile_id = ?"
+  private static let setThumb = "UPDATE marquee.title_marks SET thumb = ? WHERE profile_id = ? AND video_id = ?"
 
   public static let tables = [
     ListRows.table,
@@ -169,9 +170,15 @@ extension Marks {
   }
 
   public static func set(_ thumb: Thumb?, of videoID: String, profileID: UUID) -> SimpleStatement {
-    SimpleStatement(
-      "UPDATE marquee.title_marks SET thumb = ? WHERE profile_id = ? AND video_id = ?",
-      [.text(thumb?.rawValue), .uuid(profileID), .text(videoID)])
+    SimpleStatement(setThumb, [.text(thumb?.rawValue), .uuid(profileID), .text(videoID)])
+  }
+
+  /// - Parameter thumbs: by video ID.
+  public static func set(_ thumbs: [String: Thumb], profileID: UUID) -> [SimpleStatement] {
+    let rows: [[CQLValue]] = thumbs.sorted { $0.key < $1.key }.map {
+      [.text($1.rawValue), .uuid(profileID), .text($0)]
+    }
+    return SimpleStatement.batches(of: setThumb, rows: rows)
   }
 
   public static func note(_ moment: Moment, of videoID: String, profileID: UUID, atMilliseconds: Int64)

@@ -20,6 +20,7 @@ public struct AttemptRequest {
   public var edge: String?
   /// Whether the app has declared that it sends events.
   public var isReporting = false
+  public var origin: PlayOrigin?
   public var problem: Problem?
   /// Before the answer.
   public var hasClientLeft = false
@@ -50,6 +51,7 @@ public struct PlaybackAttempt: APIObject, Equatable, Sendable {
   public var country = ""
   public var source = ""
   public var error = ""
+  public var origin: PlayOrigin?
   public var retries: Int64 = 0
   public var startupMilliseconds: Int64?
   public var rebuffers: Int64 = 0
@@ -67,6 +69,7 @@ public struct PlaybackAttempt: APIObject, Equatable, Sendable {
     field("country", &country)
     field("source", &source, "An edge cache's name, cdn or nodes.")
     field("error", &error, "The player's error code, or the type of the manifest's problem.")
+    field("origin", &origin)
     field("retries", &retries)
     field("startup_ms", &startupMilliseconds, "The time to the first frame.")
     field("rebuffers", &rebuffers)

@@ -240,15 +240,16 @@ public final class Shelf {
   }
 
   /// Puts a title in, or with nil takes it away. The same again lists one whose time has come.
+  /// - Parameter keywords: for `TitleCard.keywords`.
   /// - Returns: the ids that have become episodes of it, or are none any more.
   @discardableResult
-  public func set(_ title: Title?, as id: String) -> [String] {
+  public func set(_ title: Title?, as id: String, keywords: @autoclosure () -> [UInt32] = []) -> [String] {
     expected.remove(id)
     guard let number = place(id, isNeeded: title != nil) else { return [] }
     defer { list(number) }
     let old = slots[number]
     guard old.card?.digest != title?.hashValue else { return [] }
-    table[number].card = title.map(TitleCard.init)
+    table[number].card = title.map { TitleCard($0, keywords: keywords()) }
     table[number].hasEpisodes = title?.episodes.isEmpty == false
     table[number].restrictions = Restrictions(title, rights: old.rights)
     if table[number].restrictions == old.restrictions { noteChange(number) } else { noteNewRestrictions(number) }

@@ -58,6 +58,7 @@ extension Shelf {
 
     public subscript(number: Int) -> Slot { table[number] }
     public subscript(id: String) -> Slot? { numbers[id].map { table[$0] } }
+    public func number(of id: String) -> Int? { numbers[id] }
   }
 }
 

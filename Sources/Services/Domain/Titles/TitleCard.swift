@@ -31,6 +31,8 @@ public struct ListedTitle<Details: APIObject>: APIListItem {
 public final class TitleCard: Sendable {
   /// Without synopses, which are most of a catalogue's bytes.
   public let title: Title
+  /// What the recommender keeps of the synopsis: the hashes of its first words.
+  public let keywords: [UInt32]
   /// The JSON members `type` and `release_year`, each behind a comma, for searches' results.
   public let facts: [UInt8]
   /// The whole title's hash in this process.
@@ -41,7 +43,8 @@ public final class TitleCard: Sendable {
   private let hasTranslations: Bool
   private let hasPosterURL: Bool
 
-  init(_ whole: Title) {
+  init(_ whole: Title, keywords: [UInt32]) {
+    self.keywords = keywords
     digest = whole.hashValue
     var title = whole
     title.synopsis = nil

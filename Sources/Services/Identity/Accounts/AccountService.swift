@@ -98,6 +98,12 @@ public final class AccountService: Service {
     ].flatMap(\.self)
   }
 
+  /// The account that has an email address; nil also for a text that is none.
+  public func owner(ofEmail text: String) async throws -> UUID? {
+    guard let email = EmailAddress(text) else { return nil }
+    return try await personalData.addresses.owner(of: personalData.addresses.digest(of: email))
+  }
+
   public static var settings: [any SettingsGroup.Type] { [ProfileSettings.self, EmailSettings.self] }
 
   public static var tables: [ServiceTable] {

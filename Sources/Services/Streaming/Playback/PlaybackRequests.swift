@@ -2,6 +2,7 @@
 
 import Base
 import Media
+import Titles
 import Web
 
 struct PlayerDevice: APIObject, Equatable, Sendable {
@@ -51,6 +52,7 @@ struct StreamRequest: APIObject {
   var attemptID: UUID?
   var unansweredMilliseconds: Int64?
   var start: StartRequest?
+  var origin: PlayOrigin?
 
   mutating func list(_ field: inout APIFields) {
     manifest.list(&field)
@@ -65,6 +67,7 @@ struct StreamRequest: APIObject {
       "unanswered_ms", &unansweredMilliseconds, "For a retry without an attempt_id: the time since the first request."
     ) { try $0.integer(in: 0...86_400_000) }
     field("start", &start, "Asks for the response's start, which saves a DASH player two round trips.")
+    field("origin", &origin, "Where the viewer chose the title. Leave it out for the next episode.")
   }
 }
 

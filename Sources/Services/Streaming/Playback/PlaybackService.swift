@@ -38,6 +38,7 @@ public final class PlaybackService: Service {
     edges: (any EdgeDirectory)?, startData: (any StartDataSource)? = nil,
     heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?, featureLevel: @escaping () -> FeatureLevel,
     recorder: (any PlaybackRecorder)? = nil, attempts: (any AttemptRecorder)? = nil,
+    originCounter: (any OriginCounter)? = nil,
     outageStarts: OutageStartService? = nil, historyDays: Int = 0
   ) {
     let episodes = EpisodePositions(session: session, shelf: shelf, spawner: world.spawner)
@@ -52,6 +53,7 @@ public final class PlaybackService: Service {
     starts = StreamStarts(
       grants: grants, writer: writer, decisions: decisions, streams: streams,
       outageStarts: outageStarts?.isEnabled == true ? outageStarts : nil, events: events, attempts: attempts,
+      originCounter: originCounter,
       recorder: recorder, shelf: shelf, clock: world.clock, featureLevel: featureLevel)
     positions = Positions(
       session: session, journal: journal, shelf: shelf, titles: titles, episodes: episodes, plays: plays, rule: rule,

@@ -20,6 +20,7 @@ struct StreamStarts {
   let outageStarts: OutageStartService?
   let events: any PlayerEventSink
   let attempts: (any AttemptRecorder)?
+  let originCounter: (any OriginCounter)?
   let recorder: (any PlaybackRecorder)?
   let shelf: Shelf
   let clock: any Clock
@@ -61,6 +62,7 @@ struct StreamStarts {
     attempt.userAgent = request.head.value(of: "user-agent") ?? ""
     attempt.country = try shelf.viewer(of: request).region
     attempt.isReporting = stream.isReporting
+    attempt.origin = stream.origin
     defer { attempts?.note(attempt) }
     do {
       var manifest = try await manifest(
@@ -72,6 +74,9 @@ struct StreamStarts {
       }
       manifest.attemptID = attemptID
       attempt.edge = manifest.edges?.first?.id
+      if let origin = stream.origin, attemptID == id {
+        originCounter?.count(startOf: shelf.series(of: attempt.videoID) ?? attempt.videoID, from: origin, request)
+      }
       return manifest
     } catch let error as CancellationError {
       attempt.hasClientLeft = true

@@ -13,7 +13,13 @@ private let methods: [Recommender.Method] = {
 
 @Suite struct RecommenderCodecTests {
   private func recommender(_ method: Recommender.Method) -> Recommender {
-    Recommender(viewings(randomViewings(profiles: 20, titles: 9, seed: 2)), by: method)
+    var viewings = Viewings()
+    for (profile, titles) in randomViewings(profiles: 20, titles: 9, seed: 2).enumerated() {
+      for title in titles {
+        viewings.add(profile: UUID(high: 0, low: UInt64(profile)), title: "\(title)", seconds: UInt32(1 + title))
+      }
+    }
+    return Recommender(viewings, by: method)
   }
 
   /// With a checksum that fits, so that what stands behind it is looked at.
@@ -50,13 +56,28 @@ private let methods: [Recommender.Method] = {
         changed[place] = value
         guard let recommender = try? Recommender(sealed(changed)) else { continue }
         read += 1
-        let seen = recommender.titles.prefix(3).map { SeenTitle($0) }
-        _ = recommender.recommendations(after: seen, limit: 5)
-        _ = recommender.firstPicks(3)
+        let scorer = scorer(of: recommender)
+        scorer.score((0..<3).map { SeenTitle(slot: $0, age: $0) })
+        _ = Array(scorer.best())
+        _ = scorer.firstPicks(3) { _ in true }
       }
       _ = try? Recommender(sealed(Array(bytes[..<place]) + [UInt8](repeating: 0, count: 8)))
     }
     #expect(read > 0)
+  }
+
+  @Test func theLastReleasesDenseWeightsAreRead() throws {
+    var writer = ByteWriter()
+    for word in [0x4D51_5243, 1] as [UInt32] { writer.uint32(word) }
+    writer.count(2)
+    for title in ["a", "b"] { writer.lengthPrefixed(title) }
+    for popularity in [3, 2] as [Float] { writer.uint32(popularity.bitPattern) }
+    writer.uint8(1)
+    for weight in [0, 0.5, 0.25, 0] as [Float] { writer.uint32(weight.bitPattern) }
+    writer.uint64(0)
+    let recommender = try Recommender(sealed(writer.take()))
+    #expect(recommender.weights.value(from: 0, to: 1) == 0.5 && recommender.weights.value(from: 1, to: 0) == 0.25)
+    #expect(recommender.encoded[7] == 1 && self.recommender(.ease(EASESettings())).encoded[7] == 2)
   }
 
   @Test func otherFilesAndVersionsAreToldApart() {

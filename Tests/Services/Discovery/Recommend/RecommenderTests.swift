@@ -34,18 +34,15 @@ func viewings(_ profiles: [[Int]]) -> Viewings {
   return viewings
 }
 
-extension Weights {
+extension SparseRows {
   /// How much having seen one title speaks for another.
-  func value(from seen: Int, to recommended: Int) -> Float {
-    var scores: [Float]
-    switch self {
-    case .none: return 0
-    case .dense(let weights): scores = [Float](repeating: 0, count: weights.count)
-    case .sparse(let rows): scores = [Float](repeating: 0, count: rows.columnCount)
-    }
-    add(Seen(number: seen, weight: 1), to: &scores)
-    return scores[recommended]
-  }
+  func value(from seen: Int, to recommended: Int) -> Float { value(row: seen, column: recommended) }
+}
+
+/// A recommender's titles, without metadata. Their slots are their numbers.
+func scorer(of recommender: Recommender) -> Scorer {
+  let titles = recommender.titles.enumerated().map { TitleMetadata(slot: $0, id: $1) }
+  return Scorer(CatalogModel(titles, recommender: recommender, now: 0))
 }
 
 private func ease(_ regularization: Double, core: Int = 100, kept: Int = 100) -> Recommender.Method {
@@ -63,25 +60,29 @@ private func neighbours(shrinkage: Float = 0) -> Recommender.Method {
   return .neighbours(settings)
 }
 
-private func ids(_ recommender: Recommender, _ seen: String, limit: Int = 10) -> [String] {
-  recommender.recommendations(after: seen.map { SeenTitle(String($0)) }, limit: limit).map(\.id)
+private func history(_ recommender: Recommender, _ seen: String) -> [SeenTitle] {
+  seen.compactMap { recommender.titles.firstIndex(of: String($0)) }.map { SeenTitle(slot: $0) }
+}
+
+/// The best titles besides those that were seen, as letters.
+private func best(_ recommender: Recommender, after seen: String) -> String {
+  let scorer = scorer(of: recommender)
+  scorer.score(history(recommender, seen))
+  return scorer.best().map { recommender.titles[$0] }.filter { !seen.contains($0) }.joined()
 }
 
 @Suite struct RecommenderTests {
   @Test func popularTitlesComeByViewersThenByID() {
     let recommender = Recommender(viewings(["abd", "bd", "c"]), by: .popularity)
-    #expect(ids(recommender, "") == ["b", "d", "a", "c"])
-    #expect(ids(recommender, "b") == ["d", "a", "c"])
-    #expect(ids(recommender, "b", limit: 1) == ["d"] && ids(recommender, "b", limit: 0) == [])
+    #expect(best(recommender, after: "c") == "bda" && best(recommender, after: "b") == "dac")
   }
 
   /// a and b were watched by three and two, together by two: 2 / (√3 · √2 + 1).
   @Test func neighboursAreTheCosineShrunk() throws {
     let recommender = Recommender(viewings(["ab", "ab", "ac"]), by: neighbours(shrinkage: 1))
-    let found = recommender.recommendations(after: [SeenTitle("a")], limit: 5)
-    #expect(found.map(\.id) == ["b", "c"])
-    #expect(abs(found[0].score - 2 / (Float(6).squareRoot() + 1)) < 1e-6)
-    #expect(abs(found[1].score - 1 / (Float(3).squareRoot() + 1)) < 1e-6)
+    #expect(best(recommender, after: "a") == "bc")
+    #expect(abs(recommender.weights.value(from: 0, to: 1) - 2 / (Float(6).squareRoot() + 1)) < 1e-6)
+    #expect(abs(recommender.weights.value(from: 0, to: 2) - 1 / (Float(3).squareRoot() + 1)) < 1e-6)
   }
 
   /// XᵀX + 1 is (4 2; 2 3), its inverse (3 -2; -2 4) / 8: having seen a speaks for b with 2/4, b for a with 2/3.
@@ -101,9 +102,11 @@ private func ids(_ recommender: Recommender, _ seen: String, limit: Int = 10) ->
     let recommender = Recommender(viewings, by: ease(1))
     #expect(recommender.titles == ["a", "b"] && recommender.popularity == [1, 0.5])
     #expect(recommender.weights.value(from: 0, to: 1) == 0.25)
-    let (whole, half) = (SeenTitle("a"), SeenTitle("a", weight: 0.5))
-    #expect(recommender.recommendations(after: [whole], limit: 1).first?.score == 0.25)
-    #expect(recommender.recommendations(after: [half], limit: 1).first?.score == 0.125)
+    let scorer = scorer(of: recommender)
+    for weight in [1, 0.5] as [Float] {
+      scorer.score([SeenTitle(slot: 0, weight: weight)])
+      #expect(abs(scorer[1] - 0.25 * weight) < 0.001)
+    }
   }
 
   @Test(arguments: [neighbours(), ease(1), ease(1, core: 2), .popularity])
@@ -119,73 +122,56 @@ private func ids(_ recommender: Recommender, _ seen: String, limit: Int = 10) ->
   }
 
   @Test(arguments: [neighbours(), ease(3), ease(3, core: 10, kept: 5), .popularity])
-  func nothingSeenIsRecommendedAndNothingTwice(method: Recommender.Method) {
-    let profiles = randomViewings(profiles: 80, titles: 40, seed: 7)
-    let recommender = Recommender(viewings(profiles), by: method)
-    for titles in profiles {
-      let seen = titles.map { SeenTitle("\(1000 + $0)") }
-      let found = recommender.recommendations(after: seen, limit: 100).map(\.id)
-      #expect(Set(found).count == found.count && found.count == recommender.titles.count - Set(titles).count)
-      #expect(Set(found).isDisjoint(with: seen.map(\.id)))
+  func titlesComeOnceAndTheBestFirst(method: Recommender.Method) {
+    let recommender = Recommender(viewings(randomViewings(profiles: 80, titles: 40, seed: 7)), by: method)
+    let scorer = scorer(of: recommender)
+    for slot in recommender.titles.indices.dropFirst() {
+      scorer.score([SeenTitle(slot: slot), SeenTitle(slot: slot / 2)])
+      let found = Array(scorer.best())
+      #expect(found.sorted() == recommender.titles.indices.filter { scorer[$0] > 0 } && !found.isEmpty)
+      #expect(found.map { scorer[$0] } == found.map { scorer[$0] }.sorted(by: >))
     }
   }
 
   @Test func equalScoresComeByID() {
     // b, c and d were watched by the same two with a; e by nobody who watched a.
-    let recommender = Recommender(viewings(["dcba", "abcd", "e", "e", "e"]), by: ease(2))
-    #expect(ids(recommender, "a") == ["b", "c", "d", "e"])
-    #expect(ids(recommender, "a", limit: 2) == ["b", "c"])
+    #expect(best(Recommender(viewings(["dcba", "abcd", "e", "e", "e"]), by: ease(2)), after: "a") == "bcde")
   }
 
-  @Test func theReasonIsWhatSpeaksMost() throws {
+  @Test func theReasonIsWhatSpeaksMost() {
     let recommender = Recommender(viewings(["ab", "ab", "ab", "cd", "cd", "ad", "e"]), by: ease(1))
-    let found = recommender.recommendations(after: ["a", "c"].map { SeenTitle($0) }, limit: 5)
-    let reasons = Dictionary(uniqueKeysWithValues: found.map { ($0.id, $0.reason) })
-    #expect(reasons == ["b": "a", "d": "c", "e": nil])
-    // The same for any profile: no other seen title speaks more for it.
-    let profiles = randomViewings(profiles: 80, titles: 40, seed: 11)
-    let larger = Recommender(viewings(profiles), by: ease(3, core: 15, kept: 8))
-    for titles in profiles {
-      let seen = titles.map { SeenTitle("\(1000 + $0)", weight: $0 % 2 == 0 ? 1 : 0.4) }
-      for one in larger.recommendations(after: seen, limit: 10) {
-        let title = try #require(larger.numbers[one.id])
-        let shares = try seen.map {
-          $0.weight * larger.weights.value(from: try #require(larger.numbers[$0.id]), to: title)
-        }
-        let most = try #require(shares.max())
-        #expect((one.reason == nil) == (one.score == 0))
-        if let reason = seen.firstIndex(where: { $0.id == one.reason }) { #expect(shares[reason] == most) }
-      }
-    }
+    let scorer = scorer(of: recommender)
+    #expect([1, 3, 4].map { scorer.reason(for: $0, among: history(recommender, "ac")) } == [0, 2, nil])
   }
 
-  @Test func orderAndRepetitionOfWhatWasSeenChangeNothing() {
-    let profiles = randomViewings(profiles: 80, titles: 40, seed: 13)
-    let recommender = Recommender(viewings(profiles), by: ease(3))
-    let seen = [3, 20, 9, 31].map { SeenTitle("\(1000 + $0)") }
-    let once = recommender.recommendations(after: seen, limit: 10)
-    #expect(recommender.recommendations(after: seen.reversed() + seen, limit: 10) == once)
-    #expect(recommender.recommendations(after: seen + [SeenTitle("unknown")], limit: 10) == once)
+  @Test func aProfileLeavesNothingInTheScoresOfTheNext() {
+    let scorer = scorer(of: Recommender(viewings(randomViewings(profiles: 80, titles: 40, seed: 13)), by: ease(3)))
+    let seen = [3, 20, 9, 31].map { SeenTitle(slot: $0) }
+    scorer.score(seen)
+    let once = (0..<40).map { scorer[$0] }
+    scorer.score([SeenTitle(slot: 7)])
+    _ = scorer.titles(like: [8], limit: 3) { _ in true }
+    scorer.score(seen + [SeenTitle(slot: 999)])
+    #expect((0..<40).map { scorer[$0] } == once)
   }
 
   @Test func whatMayNotBeShownMakesRoomForOthers() {
-    let recommender = Recommender(viewings(["abc", "abc", "ab", "d", "d"]), by: ease(1))
-    let found = recommender.recommendations(after: [SeenTitle("a")], limit: 2) { $0 != "b" }
-    #expect(found.map(\.id) == ["c", "d"] && found.map(\.reason) == ["a", nil])
-    #expect(recommender.firstPicks(2) { $0 != "a" } == ["b", "d"])
+    let scorer = scorer(of: Recommender(viewings(["abc", "abc", "ab", "d", "d"]), by: ease(1)))
+    #expect(scorer.titles(like: [0], limit: 2) { $0 != 1 }.map(\.slot) == [2])
+    #expect(scorer.firstPicks(2) { $0 != 0 } == [1, 3])
   }
 
   @Test func firstPicksAreUnlikeOneAnother() {
     // b is watched by more than c, but only by who watches a.
-    let recommender = Recommender(viewings(["ab", "ab", "ab", "ab", "a", "c", "c"]), by: ease(0.1))
-    #expect(ids(recommender, "") == ["a", "b", "c"])
-    #expect(recommender.firstPicks(2) == ["a", "c"] && recommender.firstPicks(9) == ["a", "c", "b"])
+    let scorer = scorer(of: Recommender(viewings(["ab", "ab", "ab", "ab", "a", "c", "c"]), by: ease(0.1)))
+    #expect(scorer.firstPicks(2) { _ in true } == [0, 2] && scorer.firstPicks(9) { _ in true } == [0, 2, 1])
   }
 
   @Test func withoutViewingsThereIsNothing() {
     for method in [neighbours(), ease(1), .popularity] {
-      let recommender = Recommender(Viewings(), by: method)
-      #expect(recommender.recommendations(after: [SeenTitle("a")], limit: 5) == [] && recommender.firstPicks(3) == [])
+      let scorer = scorer(of: Recommender(Viewings(), by: method))
+      scorer.score([SeenTitle(slot: 0)])
+      #expect(Array(scorer.best()).isEmpty && scorer.firstPicks(3) { _ in true }.isEmpty)
     }
   }
 }

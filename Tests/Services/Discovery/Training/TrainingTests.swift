@@ -1,7 +1,6 @@
 // From viewings in the store to the same recommender on every node.
 
 import Base
-import Recommend
 import Sessions
 import TestCompany
 import TestStore
@@ -12,6 +11,7 @@ import Titles
 import Viewers
 import Web
 
+@testable import Recommend
 @testable import Training
 
 @Suite struct TrainingTests {
@@ -40,7 +40,9 @@ import Web
   }
 
   private func best(_ node: TrainingService) -> String? {
-    node.current?.recommender.recommendations(after: [SeenTitle("a")], limit: 1).first?.id
+    let titles = ["a", "b", "c"].enumerated().map { TitleMetadata(slot: $0, id: $1) }
+    let scorer = Scorer(CatalogModel(titles, recommender: node.current?.recommender, now: 0))
+    return scorer.titles(like: [0], limit: 1) { _ in true }.first.map { titles[$0.slot].id }
   }
 
   @Test func oneTrainsAndAllAnswer() throws {
@@ -108,13 +110,18 @@ import Web
     #expect(trainer.current == nil && company.bed.rows("SELECT version FROM marquee_strong.recommenders") == ["null"])
   }
 
-  @Test func methodsAreMeasuredOnWhatIsHeldBack() {
-    // Seven circles of people, each with six titles of its own.
-    let likings = (0..<300).map { person in
-      (Company.id(person), Dictionary(uniqueKeysWithValues: (0..<6).map { (Int32(person % 7 * 6 + $0), Float(1)) }))
-    }
-    let report = Lesson(Dictionary(uniqueKeysWithValues: likings), ids: (0..<42).map { "\($0)" }).report.json
-    let gains = report["measures"]?.array?.compactMap { $0["ndcg_at_10"]?.number } ?? []
-    #expect(report["method"] == "ease" && gains.count == 3 && gains[0] < 0.5 && gains[2] == 1)
+  @Test(arguments: [true, false])
+  func theLatestViewingsOfSomeProfilesAreHeldOut(learnsSequences: Bool) throws {
+    // Each watches ten titles, from the highest number down.
+    let titles = (0..<10).map { (Int32($0), Liking(weight: 1, isWatched: true, seconds: UInt32(100 - $0))) }
+    let likings = (0..<300).map { (Company.id($0), Dictionary(uniqueKeysWithValues: titles)) }
+    let lesson = Lesson(
+      Audience(likings: Dictionary(uniqueKeysWithValues: likings), accounts: [:]), ids: (0..<10).map { "\($0)" },
+      learnsSequences: learnsSequences)
+    #expect(lesson.tests.count == 30 && lesson.tests.allSatisfy { $0.heldOut == [0, 1] })
+    #expect(lesson.tests.first?.history.map(\.slot) == Array(2..<10))
+    #expect(lesson.recommender.popularity == [270, 270] + Array(repeating: 300, count: 8))
+    // The format's version. The last release reads only the first.
+    #expect(lesson.bytes[7] == (learnsSequences ? 2 : 1))
   }
 }

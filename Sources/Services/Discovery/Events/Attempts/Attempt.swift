@@ -14,6 +14,7 @@ struct Attempt: Sendable {
   let id: UUID
   /// Nil if an erasure could not find its first request.
   let account: Int?
+  private let origin: PlayOrigin?
   private var latest: AttemptSlice
   private var error: String?
   private var retries: Int64 = 0
@@ -33,6 +34,7 @@ struct Attempt: Sendable {
     guard row.isRequest else { return nil }
     id = row.attemptID
     account = row.account
+    origin = row.origin
     latest = row.slice
     request = row
     if row.kind == .failed { fail(with: row) }
@@ -95,6 +97,7 @@ struct Attempt: Sendable {
       record[keyPath: path] = latest[dimension]
     }
     (record.outcome, record.error) = outcome(atMilliseconds: now)
+    record.origin = origin
     record.retries = retries
     record.startupMilliseconds = startupMilliseconds
     record.rebuffers = rebuffers

@@ -24,12 +24,13 @@ struct AttemptRow {
     """
     (hour TIMESTAMP, shard INT, attempt_id TIMEUUID, playback_session_id TIMEUUID, sequence INT, kind TEXT, account INT,
     is_reporting BOOLEAN, video_id TEXT, episode_id TEXT, device TEXT, browser TEXT, system TEXT, app_version TEXT,
-    country TEXT, source TEXT, error TEXT, duration_ms BIGINT, watched_ms BIGINT, PRIMARY KEY ((hour, shard),
-    attempt_id, playback_session_id, sequence)) WITH default_time_to_live = \(keptDays * 86_400)
+    country TEXT, source TEXT, error TEXT, duration_ms BIGINT, watched_ms BIGINT, origin_row TEXT, origin_position INT,
+    PRIMARY KEY ((hour, shard), attempt_id, playback_session_id, sequence))
+    WITH default_time_to_live = \(keptDays * 86_400)
     """)
   private static let columns =
     ["hour", "shard", "attempt_id", "playback_session_id", "sequence", "kind", "account", "is_reporting"]
-    + AttemptDimension.allCases.map(\.rawValue) + ["duration_ms", "watched_ms"]
+    + AttemptDimension.allCases.map(\.rawValue) + ["duration_ms", "watched_ms", "origin_row", "origin_position"]
   static let insert =
     "INSERT INTO marquee.playback_attempts (\(columns.joined(separator: ", ")))"
     + " VALUES (\(columns.map { _ in "?" }.joined(separator: ", "))) USING TIMESTAMP ?"
@@ -42,6 +43,7 @@ struct AttemptRow {
   var sequence: Int64 = -1
   var account: Int?
   var isReporting: Bool?
+  var origin: PlayOrigin?
   /// An event has at most a source and an error.
   var slice = AttemptSlice()
   var durationMilliseconds: Int64?
@@ -81,7 +83,8 @@ struct AttemptRow {
     ]
     let texts: [CQLValue] = slice.values.map { $0.isEmpty ? .unset : .text($0) }
     let times: [CQLValue] = [durationMilliseconds, watchedMilliseconds].map { $0.map { .int($0) } ?? .unset }
-    return key + request + texts + times + [.int((TimeUUIDs.milliseconds(of: attemptID) ?? 0) * 1000)]
+    let place: [CQLValue] = [origin.map { .text($0.row) } ?? .unset, origin?.position.map { .int($0) } ?? .unset]
+    return key + request + texts + times + place + [.int((TimeUUIDs.milliseconds(of: attemptID) ?? 0) * 1000)]
   }
 }
 
@@ -99,6 +102,9 @@ extension AttemptRow {
       attemptID: try row.required("attempt_id"), playbackID: try row.required("playback_session_id"), kind: kind)
     account = try row.optional("account")
     isReporting = try row.optional("is_reporting")
+    if isRequest, let id: String = try row.optional("origin_row") {
+      origin = PlayOrigin(row: id, position: try row.optional("origin_position"))
+    }
     for dimension in isRequest ? AttemptDimension.allCases : [.source, .error] {
       slice[dimension] = try row.optional(dimension.rawValue) ?? ""
     }

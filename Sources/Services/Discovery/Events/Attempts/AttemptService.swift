@@ -104,6 +104,7 @@ public final class AttemptService: Service, AttemptRecorder {
     row.account = request.userID.map(AttemptRow.account(of:))
     // A node of the last release would take the player's events, and add none to the attempt.
     row.isReporting = request.isReporting && level().allows(.reportedAttempts)
+    row.origin = request.origin
     // A client may name any title.
     func known(_ id: String?) -> String { id.flatMap { kind == .granted || shelf[$0] != nil ? $0 : nil } ?? "" }
     let series = shelf.series(of: request.videoID)

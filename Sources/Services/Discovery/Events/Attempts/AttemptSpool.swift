@@ -2,6 +2,8 @@
 // of JSON. The file is not synced, and no request waits for it.
 
 import Base
+import Titles
+import Web
 import World
 
 /// Loop-bound.
@@ -68,6 +70,7 @@ extension AttemptRow {
       "attempt_id": .string(attemptID.description), "playback_id": .string(playbackID.description),
       "kind": .string(kind.rawValue), "account": account.map { .integer(Int64($0)) },
       "is_reporting": isReporting.map(JSON.bool), "slice": .array(slice.values.map(JSON.string)),
+      "origin": origin?.json,
     ])
     return Array((json.text + "\n").utf8)
   }
@@ -79,6 +82,7 @@ extension AttemptRow {
     self.init(attemptID: attemptID, playbackID: playbackID, kind: kind)
     account = json["account"]?.integer.map { Int($0) }
     isReporting = json["is_reporting"]?.bool
+    origin = json["origin"].map(PlayOrigin.init(response:))
     for (dimension, value) in zip(AttemptDimension.allCases, json["slice"]?.array ?? []) {
       slice[dimension] = value.string ?? ""
     }
