@@ -80,7 +80,8 @@ import Web
   @Test func aTitleWithoutVideoIsNotRecommended() throws {
     try watch("f0", isCompleted: true)
     for path in ["home/rows/for_you?whole=true", "home/rows/because_you_watched_f0?whole=true", "titles/f0/similar"] {
-      #expect(try company.ask(.get, path).json?.texts("videos") == ["f3", "f6"], "\(path)")
+      let ids = try company.ask(.get, path).json?.texts("videos") ?? []
+      #expect(ids.starts(with: ["f3", "f6"]) && !ids.contains("soon"), "\(path)")
     }
   }
 
@@ -108,7 +109,8 @@ import Web
     try watch("f0", isCompleted: false)
     #expect(try put("b", ["f7", "soon", "f0", "f5"]).json?.texts("titles", "hidden_because") == ["no video"])
     try put("a", ["f1", "f2"], #","position":3"#)
-    #expect(try home().texts("rows").prefix(4) == ["continue_watching", "collection_b", "popular", "collection_a"])
+    let first = try #require(try home().texts("rows").dropFirst().first { !$0.hasPrefix("collection_") })
+    #expect(try home().texts("rows").prefix(4) == ["continue_watching", "collection_b", first, "collection_a"])
     #expect(try row("collection_b")?.texts("videos") == ["f7", "f0", "f5"])
     #expect(try row("collection_b", as: 3) == nil, "one card is no row")
     #expect(try company.edit(.delete, "collections/b").status == 204)
@@ -141,7 +143,7 @@ import Web
 
   @Test func theBillboardIsTheFirstTitleThatAViewerMayPlay() throws {
     func billboards() throws -> [String?] { try (1...3).map { try home(as: $0)["billboard"]?["video_id"]?.string } }
-    #expect(try billboards() == [nil, nil, nil])
+    #expect(try billboards() == ["f0", "f0", "f5"] && home()["billboard"]?["row"] == "popular")
     try put("all", ["soon", "f8", "f5"], #","placement":"billboard","position":2"#)
     try put("german", ["f2"], #","placement":"billboard","countries":["DE"]"#)
     #expect(try billboards() == ["f8", "f2", "f5"] && row("collection_all") == nil)

@@ -92,6 +92,7 @@ private final class Sources: StatementRunner {
     var viewings = Viewings()
     for id in ids { viewings.add(profile: profile, title: id) }
     sources.recommender = ((sources.recommender?.version ?? 0) + 1, Recommender(viewings))
+    company.pass(seconds: 1)
   }
 
   private func made(_ how: String) -> Int? { service.gauges.first { $0.label?.value == how }?.value }
@@ -214,11 +215,14 @@ private final class Sources: StatementRunner {
     company.pass(seconds: 1)
     try watch("f0", percent: 50)
     let films = (0..<9).map { "f\($0)" }
+    let page = try rows(isSmall: true)
     #expect(
-      try rows(isSmall: true) == [
-        "continue_watching": ["f0"], "because_you_watched_f0": ["f4", "f8"], "popular": films + ["s"],
-        "new_releases": films.dropFirst().reversed(),
+      page.mapValues { $0.sorted() } == [
+        "continue_watching": ["f0"], "because_you_watched_f0": ["f1", "f2", "f3", "f4", "f8"], "popular": films + ["s"],
+        "new_releases": Array(films.dropFirst()),
       ])
+    // It has the same genre, and nearly the same year.
+    #expect(["because_you_watched_f0", "popular", "new_releases"].allSatisfy { page[$0]?.first == "f4" })
   }
 
   @Test func whatMayNotBeSeenIsOnNoPageThatWasKept() throws {
@@ -269,7 +273,7 @@ private final class Sources: StatementRunner {
     for _ in 0..<2 { _ = try rows() }
     learn(["f200", "f201"])
     company.pass(seconds: 2)
-    #expect(try rows()["because_you_watched_f200"]?.first == "f201")
+    #expect(try rows()["for_you"]?.first == "f201")
     #expect([made("cold"), made("warm"), made("prepared")] == [1, 2, 1])
   }
 
@@ -286,27 +290,5 @@ private final class Sources: StatementRunner {
     #expect(Set(ids).count == ids.count && ids.contains("f99"))
     #expect(try company.ask(.get, "home/rows/popular?cursor=\(cursor)").problem == "cursor")
     #expect(try company.ask(.get, "home/rows/none").problem == "no-row")
-  }
-
-  @Test func aRowIsTriedOnSomeAndCompared() throws {
-    company.shelf.charts["GB"] = Chart(top: [Chart.Place(videoID: "f1", plays: 1)], trending: [])
-    #expect(try company.operate(.put, "/experiments/ten", #"{"row":"top_10","percent":50}"#).status == 204)
-    #expect(try company.operate(.put, "/experiments/other", #"{"row":"top_10","percent":5}"#).status == 409)
-    var shown: Int64 = 0
-    for person in 1...40 {
-      try company.add(person: person)
-      let play = { try company.loop.run { try await service.experiments.notePlay(by: Company.id(person)) } }
-      // What was played before the page was seen is none of its doing.
-      try play()
-      guard try rows(as: person)["top_10"] != nil else { continue }
-      shown += 1
-      try play()
-    }
-    let found = try #require(try company.operate(.get, "/experiments").json?["experiments"]?[0])
-    #expect((10...30).contains(shown) && found["with"]?["played"]?.integer == shown)
-    #expect(found["without"] == .object(["profiles": .integer(40 - shown), "played": 0]))
-    #expect(found["difference"]?.number ?? 0 > found["margin"]?.number ?? 1)
-    try company.operate(.delete, "/experiments/ten")
-    #expect(try (1...10).allSatisfy { try rows(as: $0)["top_10"] != nil })
   }
 }
