@@ -9,6 +9,7 @@ import {customerImportScreen} from "./customer-import.js"
 import {customersScreen} from "./customers.js"
 import {differencesScreen} from "./differences.js"
 import {encodeScreen} from "./encode.js"
+import {experimentsScreen} from "./experiments.js"
 import {identityScreen} from "./identity.js"
 import {importScreen} from "./import.js"
 import {inboxScreen} from "./inbox.js"
@@ -20,6 +21,7 @@ import {promotionsScreen} from "./promotions.js"
 import {reportsScreen} from "./reports.js"
 import {storefrontScreen} from "./storefront.js"
 import {supportScreen} from "./support.js"
+import {takeRatesScreen} from "./take-rates.js"
 import {titleScreen} from "./title.js"
 import {titlesScreen} from "./titles.js"
 import {uploadScreen} from "./upload.js"
@@ -30,6 +32,7 @@ const EDITORS = [
   {path: "/desk", name: "Inbox", show: inboxScreen},
   {path: "/desk/titles", name: "Titles", show: titlesScreen},
   {path: "/desk/collections", name: "Collections", show: collectionsScreen},
+  {path: "/desk/take-rates", name: "Take rates", show: takeRatesScreen},
   {path: "/desk/upload", name: "Upload", show: uploadScreen},
   {path: "/desk/import", name: "Import", show: importScreen},
   {path: "/desk/title", name: "Title", show: titleScreen, under: "/desk/titles"},
@@ -52,6 +55,7 @@ const BUSINESS = [
     under: "/desk/customers",
   },
   {path: "/desk/reports", name: "Reports", show: reportsScreen, roles: ["operations"]},
+  {path: "/desk/experiments", name: "Experiments", show: experimentsScreen, roles: ["operations"]},
 ]
 
 const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]

@@ -7,7 +7,7 @@ import {t} from "./texts.js"
 
 const MAX_TRIES = 4
 /** During a rolling upgrade, a node of the last release refuses these. A request is then repeated without them. */
-const NEW_FIELDS = ["attempt_id", "reports_events", "start", "unanswered_ms", "watched_ms"]
+const NEW_FIELDS = ["attempt_id", "origin", "reports_events", "start", "unanswered_ms", "watched_ms"]
 let place = 0
 
 export const apiNode = () => nodes[place]

@@ -46,7 +46,7 @@ export function card(video, {words = said(video.title), action, href} = {}) {
     h("span.facts", [video.episode, isBegun && t("{0}% watched", video.progress_percent),
       video.is_available ? video.release_year : t("Coming soon")].filter(Boolean).join(" · ")))
   if (video.is_available) peekAt(link, video)
-  const made = h(`li.card${isBegun ? ".wide" : ""}`, link, action?.(() => leave(made)))
+  const made = h(`li.card${isBegun ? ".wide" : ""}`, {"data-video": video.id}, link, action?.(() => leave(made)))
   return made
 }
 
@@ -97,8 +97,9 @@ export function grow(list, page, more) {
   return list
 }
 
-export function row(heading, page, more) {
-  const track = grow(h("ul.track"), page, more)
+/** `id` is the API's. */
+export function row(id, heading, page, more) {
+  const track = grow(h("ul.track", {"data-row": id}), page, more)
   const turn = (side, label, pages) => iconButton(side, label,
     () => track.scrollBy({left: pages * track.clientWidth * 0.8, behavior: isCalm() ? "auto" : "smooth"}), {tabindex: -1})
   const [earlier, later] = [turn("left", t("Scroll left"), -1), turn("right", t("Scroll right"), 1)]

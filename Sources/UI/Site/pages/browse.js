@@ -79,7 +79,7 @@ function grid(found, wish, set) {
   const page = ({titles, next_cursor}) => ({items: titles.map(hitCard), cursor: next_cursor})
   const nothing = state("search", wish.q ? t("Nothing matches that") : t("Nothing of this kind yet"), wish.q && h("p", t("Try other words, or fewer filters.")),
     h("button.button", {onclick: clear}, t("Show everything")))
-  return listOr(nothing, h("ul.grid"), page(found), async cursor => page(await search(wish, {cursor})))
+  return listOr(nothing, h("ul.grid", {"data-row": "search"}), page(found), async cursor => page(await search(wish, {cursor})))
 }
 
 /** A series that was found by an episode's name shows that episode, and plays it. */

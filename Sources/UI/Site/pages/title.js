@@ -24,7 +24,7 @@ export async function title({id, signal}) {
   return [
     billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [trailer, download, why]}),
     h(".rows", found.episodes?.length > 0 && episodeSection(found, signal), about(found),
-      similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
+      similar.videos.length > 0 && row("similar", t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
 }
 

@@ -1,6 +1,7 @@
 // @ts-check
 // One attempt to play. All manifest requests for a title in one visit to the player are retries of the first, until the
 // title has been watched to its end.
+import {takeOrigin} from "../frame/origins.js"
 
 /** A retry that follows this soon was not the viewer's. */
 const AUTOMATIC_RETRY_MILLISECONDS = 250
@@ -32,6 +33,7 @@ export class Attempt {
     this.visit = visit
     this.videoID = videoID
     this.episodeID = episodeID
+    this.origin = takeOrigin(videoID)
   }
 
   /** The fields of a manifest request that is about to be sent. */
@@ -39,7 +41,7 @@ export class Attempt {
     const waited = performance.now() - (this.#firstRequestAt ?? NaN)
     const unanswered_ms = !this.id && waited <= MAX_UNANSWERED_MILLISECONDS ? Math.round(waited) : undefined
     this.#firstRequestAt ??= performance.now()
-    return {reports_events: true, attempt_id: this.id, unanswered_ms}
+    return {reports_events: true, attempt_id: this.id, unanswered_ms, origin: this.origin}
   }
 
   /** @param {{attempt_id?: string, episode?: {episode_id: string}}} response A manifest or a problem. */
