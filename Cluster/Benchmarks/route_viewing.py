@@ -25,6 +25,13 @@ def home(viewer: Subscriber) -> Journey:
     yield viewer.call("GET", "home/rows/my_list")
     yield viewer.call("GET", f"home/why/{page['rows'][-1]['videos'][0]['id']}")
     yield viewer.call("GET", "home/first-picks")
+    if "/api/v1/home/impressions" in viewer.send(Call("GET", "openapi-viewer.json"))["paths"]:
+        shown = [
+            {"video_id": video["id"], "row": row["id"], "position": position}
+            for row in page["rows"][:5]
+            for position, video in enumerate(row["videos"][:6], 1)
+        ]
+        yield viewer.call("POST", "home/impressions", {"shown": shown}, is_once=True)
     yield viewer.call("GET", f"titles/f{viewer.number}/similar")
 
 

@@ -28,6 +28,8 @@ NOT_RUN_HERE.add("backup test")
 NOT_RUN_HERE.add("backup abandon")
 # They need a mail server; test_customers.py reads their JSON.
 NOT_RUN_HERE |= {"account email", "account keep-email", "customers import"}
+# It needs customers; test_recommendations.py reads its JSON.
+NOT_RUN_HERE.add("history import")
 # It needs an index; test_cql_features.py reads its JSON.
 NOT_RUN_HERE.add("index verify")
 # It needs an app's code; test_staff_totp.py reads its JSON.
@@ -160,7 +162,7 @@ def operating(user, authority):
         *("upgrade check", "failures"),
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
-        *("recommend train", "recommend status", "index list"),
+        *("recommend train", "recommend status", "reports take-rates", "index list"),
         *("snapshot take --name a", "snapshot list", "snapshot restore a marquee.profiles --as b", "snapshot clear a"),
         *("work list", "work pause recount_plays", "work resume recount_plays", "schema print marquee"),
     ):

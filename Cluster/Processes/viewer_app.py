@@ -106,6 +106,8 @@ class ViewerApp:
         assert api.public_trailer("film").manifests.hls
         row = api.home(self.profile).rows[0]
         assert api.why_offered(api.home_row(row.id, self.profile).videos[0].id, self.profile).reasons
+        card = {"video_id": "film", "row": row.id, "position": 1}
+        api.report_impressions({"profile_id": self.profile, "shown": [card], "opened": ["film"]})
         api.first_picks(self.profile)
         api.similar_titles(**self.film)
 
