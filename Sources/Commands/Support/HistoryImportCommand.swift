@@ -76,7 +76,7 @@ final class HistoryImportCommand {
     for start in stride(from: 0, to: rows.count, by: HistoryBatch.maxRows) {
       if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / rows.count) }
       let batch = HistoryBatch(rows: Array(rows[start...].prefix(HistoryBatch.maxRows)))
-      let call = call.with(.bytes(batch.json.utf8), type: "application/json").allowing(.seconds(120))
+      let call = call.with(.bytes(batch.json.utf8)).allowing(.seconds(120))
       do {
         let answer = try RealLoop.run { [client] world in
           try await call.sendRetrying("the history", through: client, world: world).value
