@@ -49,8 +49,9 @@ def test_an_imported_history_makes_the_page_on_every_node_and_no_chart(directory
         for _ in range(2):
             secret = cluster.directory / "token-secret"
             done = cluster.run("history", "import", file, "--json", "--node", address(2), "--secret-file", secret)
+            assert done.returncode == 1 and done.stdout, done.stderr
             report = json.loads(done.stdout)
-            assert (done.returncode, report["viewings"]) == (1, 59), done.stderr
+            assert report["viewings"] == 59
             assert [row["value"] for row in report["unmatched"]] == ["Film Unknown", "nobody@example.org"]
         assert len(ada.ask(3, "GET", "history")["videos"]) == 1
 
@@ -65,7 +66,8 @@ def test_the_web_app_reports_impressions_and_origins_and_the_desk_shows_them(dir
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as device:
         pages.publish(cluster, [pages.BUNNY], [("bunny", TOOLS / "clips" / "carphone_pristine.mp4", {})])
         publish(cluster, FILMS)
-        token = cluster.hire("olga", "operator", PASSWORD)
+        cluster.hire("olga", "operator", PASSWORD)
+        token = cluster.hire("eve", "content", PASSWORD)
 
         def rates(kind):
             report = json.loads(request("GET", f"{pages.SITE}/api/v1/take-rates", token=token)[2])
@@ -98,7 +100,8 @@ def test_the_web_app_reports_impressions_and_origins_and_the_desk_shows_them(dir
         device.click("button", "Stop layouts")
         device.click("button", "Stop the experiment")
         device.wait(lambda: not device.all("heading", "layouts"), "it is gone")
-        device.open(f"{ADMIN}/desk/take-rates")
+        device.click("button", "Sign out")
+        open_desk(device, "eve", "/take-rates")
         device.sees("Big Buck Bunny")
         photograph(device, "take-rates", 1200)
         has_no_faults(device)
@@ -107,7 +110,7 @@ def test_the_web_app_reports_impressions_and_origins_and_the_desk_shows_them(dir
 def watch_for_a_while(audience):
     chance = random.Random(1)
     for viewer in audience:
-        for _ in range(3):
+        for _ in range(chance.randint(1, 5)):
             shown = [
                 {"video_id": video["id"], "row": row["id"], "position": position}
                 for row in list(viewer.rows(1).values())[:3]

@@ -20,8 +20,10 @@ struct Comparison {
 
     /// With a 0 and a 1 more than were seen, so that few profiles give a wide margin and not none (A. Agresti,
     /// B. Caffo, 2000).
-    fileprivate var mean: Double { (sum + 1) / (count + 2) }
-    fileprivate var varianceOfMean: Double { ((squares + 1) / (count + 2) - mean * mean) / (count + 2) }
+    fileprivate var varianceOfMean: Double {
+      let mean = (sum + 1) / (count + 2)
+      return ((squares + 1) / (count + 2) - mean * mean) / (count + 2)
+    }
   }
 
   private static let falseWinners = 0.05
@@ -34,7 +36,7 @@ struct Comparison {
 
   /// Compares two groups' means.
   init(split first: Sample, _ second: Sample) {
-    difference = first.mean - second.mean
+    difference = min(first.count, second.count) == 0 ? 0 : first.sum / first.count - second.sum / second.count
     let error = (first.varianceOfMean + second.varianceOfMean).squareRoot()
     margin = error * Self.multiple(profiles: 2 * min(first.count, second.count))
   }

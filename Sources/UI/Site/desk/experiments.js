@@ -34,7 +34,8 @@ function result(experiment, refresh) {
   const arms = [experiment.with, experiment.without]
   return h("section.panel",
     h(".heading", h("h2", name), button("Stop", name, () => stop(name, refresh))),
-    h("p", winner ? status(`${winner} wins`, "good") : status("No winner yet", "plain"), " ", difference(experiment)),
+    h("p", winner ? status(`${winner} wins`, "good") : status("No winner yet", "plain")),
+    h("p", difference(experiment)),
     table(`Variants of ${name}`, [
       textColumn(rankers ? "Ranker" : "Variant", arm => h("code", arm.variant)),
       numberColumn("Profiles", arm => number(arm.profiles)),
@@ -48,6 +49,7 @@ function result(experiment, refresh) {
 /** @param {Json} experiment */
 function difference({difference, margin, rankers, with: first, without: second}) {
   if (!first.plays && !second.plays) return "Nothing has been played."
+  if (!difference) return "Neither leads."
   const leader = difference < 0 ? second : first
   const unit = rankers ? "of every 100 plays" : "plays for 100 profiles"
   return `${leader.variant} leads by ${number(100 * Math.abs(difference))} ± ${number(100 * margin)} ${unit}.`
