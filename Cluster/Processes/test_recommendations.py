@@ -53,7 +53,7 @@ def test_an_imported_history_makes_the_page_on_every_node_and_no_chart(directory
             report = json.loads(done.stdout)
             assert report["viewings"] == 59
             assert [row["value"] for row in report["unmatched"]] == ["Film Unknown", "nobody@example.org"]
-        assert len(ada.ask(3, "GET", "history")["videos"]) == 1
+        assert len(ada.ask(3, "GET", "history")["viewings"]) == 1
 
         operate(cluster, "recommend", "train")
         wait_until(lambda: all(ada.row(node, "for_you")[0] == "f106" for node in (1, 2, 3)), 60, "the model is used")
@@ -61,6 +61,7 @@ def test_an_imported_history_makes_the_page_on_every_node_and_no_chart(directory
         assert "top_10" not in ada.rows(1)
 
 
+@pytest.mark.peers
 @pytest.mark.slow
 def test_the_web_app_reports_impressions_and_origins_and_the_desk_shows_them(directory):
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as device:
