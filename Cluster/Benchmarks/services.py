@@ -132,9 +132,9 @@ class Bench:
         )
 
     def train(self):
-        began = time.monotonic()
+        began, cpu = time.monotonic(), self.cluster.cpu_seconds(self.nodes)
         print(self.cluster.marquee("recommend", "train", *self.secret, seconds=900), end="")
-        print(f"read, trained and published in {time.monotonic() - began:.0f} s; a node had at most {self.megabytes('VmHWM')} MiB", flush=True)
+        print(f"read, trained and published in {time.monotonic() - began:.0f} s and {self.cluster.cpu_seconds(self.nodes) - cpu:.0f} CPU-s; a node had at most {self.megabytes('VmHWM')} MiB", flush=True)
         self.bar("training, seconds", time.monotonic() - began, 300)
         self.bar("training, MiB", self.megabytes("VmHWM"), 1536)
 
