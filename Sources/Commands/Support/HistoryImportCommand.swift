@@ -26,7 +26,8 @@ final class HistoryImportCommand {
       ],
       notes:
         "The fields are account, profile, video_id, title, series, year, season, episode, watched_at, position,"
-        + " percent, completed and rating. Import the catalogue and the customers first. It is safe to import a file twice."
+        + " percent, completed and rating. Import the catalogue and the customers first."
+        + " It is safe to import a file twice."
     ) { try HistoryImportCommand($0.call, $0.arguments).run() }
   }
 

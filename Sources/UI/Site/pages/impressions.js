@@ -45,7 +45,7 @@ function reportOf(profileID) {
 
 /** Returns a function that is given each card of one page. @param {AbortSignal} signal */
 export function watchCards(signal) {
-  const profileID = session.profile?.profile_id ?? ""
+  const {profile_id: profileID} = /** @type {any} */ (session.profile)
   const watcher = new IntersectionObserver(entries => {
     for (const {target, intersectionRatio} of entries) {
       const place = intersectionRatio >= VISIBLE_SHARE && placeOf(target)
