@@ -83,8 +83,19 @@ public struct HistoryReader {
         "No rating is above 3, so their scale is unclear. Pass --rating-scale with the best possible.")
     } else {
       conventions.ratingScale = [1, 5, 10].first { best <= $0 } ?? 100
+      try Self.checkScale(conventions.ratingScale, of: rows.compactMap(\.rating))
     }
     return conventions
+  }
+
+  /// One mistyped 44 among ratings out of 5 must not turn all the others into thumbs down.
+  private static func checkScale(_ scale: Double, of ratings: [Double]) throws(RecordFailure) {
+    guard let smaller = [10.0, 5, 1].first(where: { $0 < scale }) else { return }
+    let above = ratings.count { $0 > smaller }
+    guard above * (scale == 100 ? 2 : 4) < ratings.count(where: { $0 > 0 }) else { return }
+    throw RecordFailure(
+      "Only \(above) of the ratings are above \(Int(smaller)), so their scale is unclear."
+        + " Pass --rating-scale with the best possible.")
   }
 
   private func rows(at path: String, describing file: inout HistoryFile, problems: Findings, warnings: Findings) throws

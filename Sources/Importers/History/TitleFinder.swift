@@ -21,7 +21,7 @@ struct TitleFinder: Sendable {
   init(_ slots: Shelf.Snapshot) {
     for (number, slot) in slots.enumerated() where !slot.isEpisode {
       guard let title = slot.card?.title, title.deletedAtMilliseconds == nil else { continue }
-      let names = [title.title] + title.translations.values.map(\.title)
+      let names = [title.title, title.originalTitle ?? ""] + title.aliases + title.translations.values.map(\.title)
       for key in Set(names.flatMap(Self.keys)) where !key.isEmpty { byName[key, default: []].append(number) }
     }
   }
@@ -46,7 +46,9 @@ struct TitleFinder: Sendable {
     if let byID {
       // Another system's IDs may be those of other titles here.
       let episode = slots[byID.titleID]?.card?.title.episode(byID.episodeID)
-      guard named.contains(where: { $0.titleID == byID.titleID }) || episode.map({ Self.names($0, name) }) == true
+      guard
+        named.contains(where: { $0.titleID == byID.titleID })
+          || episode.map({ Self.names($0, name, in: slots) }) == true
       else {
         let why = "The video_id is that of a title with another name. Ignore one of the two with --columns."
         throw Refusal(line: row.line, why: why, value: name)
@@ -89,22 +91,27 @@ struct TitleFinder: Sendable {
 
   /// As in "Dark: Season 1: Secrets (Episode 1)".
   private func episodes(named name: String, in slots: Shelf.Snapshot) -> [Found] {
-    let season = name.firstMatch(of: /: (?:Season|Series|Part) ([0-9]{1,4}):/).flatMap { Int64($0.1) }
+    let season = name.firstMatch(of: /: (?:Season|Series|Part|Staffel|Teil|Saison|Temporada|Stagione) ([0-9]{1,4}):/)
+      .flatMap { Int64($0.1) }
     for colon in name.indices.filter({ name[$0] == ":" }).prefix(3).reversed() {
       let series = (byName[Self.key(name[..<colon])] ?? []).compactMap { slots[$0].card?.title }
-      let named = series.flatMap(\.episodes).filter { $0.season == (season ?? $0.season) && Self.names($0, name) }
+      let named = series.flatMap(\.episodes).filter {
+        $0.season == (season ?? $0.season) && Self.names($0, name, in: slots)
+      }
       if !named.isEmpty { return named.compactMap { slots[$0.id].flatMap { found($0, in: slots) } } }
     }
     return []
   }
 
-  /// Whether a text is the episode's name, or ends with it.
-  private static func names(_ episode: Title.Episode, _ text: String) -> Bool {
-    let end = text.hasSuffix(")") ? text.firstRange(of: " (Episode ")?.lowerBound : nil
+  /// Whether a text is the episode's name in any of its languages, or ends with it.
+  private static func names(_ episode: Title.Episode, _ text: String, in slots: Shelf.Snapshot) -> Bool {
+    let end =
+      text.hasSuffix(")") ? text.firstRange(of: #/ \((?:Episode|Folge|Épisode|Episodio) [0-9]+\)$/#)?.lowerBound : nil
     let text = text[..<(end ?? text.endIndex)]
-    let wanted = key(episode.title[...])
+    let translated = slots[episode.id]?.card?.title.translations.values.map(\.title) ?? []
+    let wanted = ([episode.title] + translated).map { key($0[...]) }.filter { !$0.isEmpty }
     let starts = [text.startIndex] + text.indices.filter { text[$0] == ":" }.prefix(4)
-    return !wanted.isEmpty && starts.contains { key(text[$0...]) == wanted }
+    return starts.contains { wanted.contains(key(text[$0...])) }
   }
 
   private func withEpisode(of row: ImportedViewing, _ title: Found, in slots: Shelf.Snapshot) throws(Refusal) -> Found {

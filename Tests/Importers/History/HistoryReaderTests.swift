@@ -52,6 +52,11 @@ import Titles
     #expect(throws: RecordFailure.self) { try read("Title,Date", "A,2026-11-03") }
   }
 
+  @Test func aMistypedRatingDoesNotDecideTheScale() throws {
+    let lines = ["5", "4", "44"].map { "a@example.org,A,\($0)" }
+    #expect(throws: RecordFailure.self) { try read("email,title,rating", lines[0], lines[1], lines[2]) }
+  }
+
   @Test func netflixsViewingActivityIsReadWithoutItsTrailers() throws {
     let rows = try read(
       "Profile Name,Start Time,Duration,Attributes,Title,Supplemental Video Type,Device Type,Bookmark",
