@@ -159,7 +159,8 @@ let modules: [Module] = [
     tests: ["TestWorld"]),
   Module("Sources/Services/Framework/HTTP", imports: ["Base", "CTime"], tests: ["TestWorld"]),
   Module(
-    "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Sessions", "World"],
+    "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "ICU", "Sessions", "World"],
+    system: ["Synchronization"],
     tests: ["Query", "Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Viewers"]),
   Module(
     "Sources/Services/Framework/HTTPServer", imports: ["Base", "HTTP", "Web", "World"], tests: ["Crypto", "TestWorld"]),
@@ -218,12 +219,19 @@ let modules: [Module] = [
     "Sources/Services/Content/Artwork",
     imports: ["Base", "Crypto", "HTTP", "Media", "Sessions", "Titles", "Web", "World"],
     tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
+  Module(
+    "Sources/Services/Content/Search", imports: ["CStemmer", "ICU"], system: ["Glibc", "Synchronization"],
+    tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",
     imports: [
-      "Access", "Base", "Branding", "Codec", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web", "World",
+      "Access", "Base", "Branding", "Codec", "Crypto", "HTTP", "Search", "Sessions", "Titles", "Viewers", "Web",
+      "World",
     ], tests: ["Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Content/Meaning",
+    imports: ["Base", "CONNX", "CVectors", "Codec", "ICU", "Sessions", "Titles", "Web", "World"],
+    tests: ["TestCompany", "TestStore", "TestWorld"]),
   Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec", "Search"], system: ["Glibc"]),
   Module(
     "Sources/Services/Discovery/Lists", imports: ["Base", "Sessions", "Titles", "Viewers", "Web", "World"],
@@ -322,7 +330,8 @@ let modules: [Module] = [
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
       "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "History",
-      "Home", "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Media", "MediaLibrary", "MediaStore",
+      "Home", "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Meaning", "Media", "MediaLibrary",
+      "MediaStore",
       "Pages", "Playback",
       "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
@@ -381,7 +390,7 @@ let modules: [Module] = [
     "Sources/Commands/Install",
     imports: [
       "Access", "Base", "Billing", "CDeploy", "CLI", "Canary", "Configure", "Connect", "Data", "Delivery",
-      "LocalSystem", "Media", "Node", "Serve", "Sizing", "Web", "World",
+      "LocalSystem", "Meaning", "Media", "Node", "Serve", "Sizing", "Web", "World",
     ], system: ["Glibc"]),
   Module(
     "Sources/Commands/Operate",
@@ -394,7 +403,8 @@ let modules: [Module] = [
     imports: [
       "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CJemalloc", "CLI", "Canary", "Configure",
       "Connect", "Crypto", "Data", "EdgeAPI", "Encoding", "Export", "Fleet", "KeyServer", "Licensing", "LocalSystem",
-      "Loop", "Media", "MediaStore", "Node", "Operate", "Platform", "Restoring", "Storage", "Text", "Web", "World",
+      "Loop", "Meaning", "Media", "MediaStore", "Node", "Operate", "Platform", "Restoring", "Storage", "Text", "Web",
+      "World",
     ], system: ["Glibc"], tests: ["TestWorld"]),
   Module(
     "Sources/Commands/Edges",
@@ -479,6 +489,7 @@ let libraries: [Target] = [
   .systemLibrary(
     name: "CQREncode", path: "Sources/Libraries/Formats/CQREncode", providers: [.apt(["libqrencode-dev"])]),
   .systemLibrary(name: "CZip", path: "Sources/Libraries/Compression/CZip", providers: [.apt(["libzip-dev"])]),
+  .systemLibrary(name: "CStemmer", path: "Sources/Libraries/Formats/CStemmer", providers: [.apt(["libstemmer-dev"])]),
   .systemLibrary(name: "CICU", path: "Sources/Libraries/Formats/CICU", providers: [.apt(["libicu-dev"])]),
   .target(
     name: "CPDF", path: "Sources/Libraries/Formats/CPDF",
@@ -516,6 +527,7 @@ let libraries: [Target] = [
   .target(
     name: "CCrash", path: "Sources/Libraries/System/CCrash",
     cSettings: [.unsafeFlags(gccHeaders.flatMap { ["-idirafter", $0] })], linkerSettings: [.linkedLibrary("backtrace")]),
+  .target(name: "CONNX", path: "Sources/Libraries/System/CONNX"),
   .target(name: "CVectors", path: "Sources/Libraries/System/CVectors"),
   .systemLibrary(
     name: "CYAML", path: "Sources/Libraries/Formats/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),

@@ -78,6 +78,12 @@ link_tools() {
   done
 }
 
+# Downloads the model for search by meaning once on a machine, for the slow tests. It needs the release binary.
+fetch_search_model() {
+  [ -d "$tools/marquee/tools/search-model" ] ||
+    XDG_DATA_HOME=$tools "$root/.build/release/marquee" tools install --search-model
+}
+
 # Builds the commit in Cluster/last-release once on a machine, and names its binary in $MARQUEE_LAST_RELEASE.
 build_last_release() {
   local release old

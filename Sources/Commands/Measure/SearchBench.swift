@@ -22,6 +22,7 @@ enum SearchBench {
       json["text"]?.string ?? "", isComplete: json["complete"]?.bool ?? false, limit: Int(json["limit"]?.integer ?? 10),
       countsFacets: json["facets"]?.bool ?? false)
     query.filter.admitsEpisode = { _, _ in true }
+    query.language = json["language"]?.string
     return query
   }
 

@@ -46,7 +46,7 @@ struct EpisodeNamesBuilder {
   private var places: [[Place]] = []
 
   mutating func append(_ document: SearchDocument) {
-    if !document.episodes.isEmpty { add(document.title, at: 0) }
+    if !document.episodes.isEmpty { for name in [document.title] + document.otherNames { add(name, at: 0) } }
     for (index, episode) in document.episodes.prefix(SearchLimits.maxEpisodes).enumerated() {
       names.ids.append(episode.id.utf8)
       names.numbers.append(UInt32(episode.number))

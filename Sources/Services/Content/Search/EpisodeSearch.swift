@@ -9,7 +9,7 @@ struct EpisodeSearch {
   }
 
   /// One bit for each word of the query (`SearchLimits.maxQueryWords`).
-  private typealias WordSet = UInt16
+  private typealias WordSet = UInt32
 
   private let segment: SearchSegment
   private let words: [Alternatives]

@@ -1,8 +1,8 @@
 // Genres as words of a query. The index has the editors' names, and a query brings the viewer's translations, so a
 // new language needs no reindexing.
 
-/// The names of genres in one language.
-public struct GenreTranslations: Sendable {
+/// The names of genres, and the words for films and series, in one language.
+public struct LocalWords: Sendable {
   private struct Entry {
     var word: [UInt8]
     /// The `Tokenizer.key` of the editors' name.
@@ -10,12 +10,26 @@ public struct GenreTranslations: Sendable {
   }
 
   private var entries: [Entry] = []
+  /// The editors' names, by the `Tokenizer.key` of their translations.
+  private(set) var genreNames: [[UInt8]: String] = [:]
+  /// In the plural, and without its last letter: "filme" and "film".
+  let films: [[UInt8]]
+  let series: [[UInt8]]
 
-  /// - Parameter names: translations by the editors' names.
-  public init(_ names: [String: String] = [:]) {
-    for (name, translation) in names where name != translation {
+  /// - Parameter genres: translations by the editors' names.
+  public init(genres: [String: String] = [:], films: String = "", series: String = "") {
+    func forms(_ plural: [UInt8]) -> [[UInt8]] { plural.count > 4 ? [plural, plural.dropLast()] : [plural] }
+    self.films = forms(Tokenizer.key(films))
+    self.series = forms(Tokenizer.key(series))
+    for (name, translation) in genres.sorted(by: { $0.key < $1.key }) where name != translation {
       entries += Tokenizer.words(ofShortName: translation).map { Entry(word: $0, genre: Tokenizer.key(name)) }
+      genreNames[Tokenizer.key(translation)] = name
     }
+  }
+
+  /// "horror" for "horrorfilme".
+  func withoutFilms(_ word: [UInt8]) -> [UInt8] {
+    word.dropLast(films.first { word.suffix($0.count).elementsEqual($0) }?.count ?? 0)
   }
 
   func genres(namedBy word: QueryWord) -> [[UInt8]] {

@@ -22,11 +22,13 @@ struct Labels: Equatable, Sendable {
   /// The names at a document.
   func names(at document: Int) -> [String] { self[Int(sets[document])].map { names[Int($0)] } }
 
-  /// For each set whether that label is in it, in any case of letters.
-  func setsHolding(_ name: String) -> [Bool] {
-    let name = name.lowercased()
-    let isMeant = names.map { $0.lowercased() == name }
-    return (0..<setCount).map { set in self[set].contains { isMeant[Int($0)] } }
+  /// For each set whether it has a label of each list, in any case of letters.
+  func sets(holdingOneOfEach lists: [[String]]) -> [Bool] {
+    let meant = lists.map { list in
+      let wanted = list.map { $0.lowercased() }
+      return names.map { wanted.contains($0.lowercased()) }
+    }
+    return (0..<setCount).map { set in meant.allSatisfy { isMeant in self[set].contains { isMeant[Int($0)] } } }
   }
 
   /// Adds up how many documents have which label, given how many have which set.

@@ -45,10 +45,18 @@ struct Matches {
   /// Takes documents that were found without any postings.
   mutating func take(_ documents: [UInt16], of segment: SearchSegment) {
     reserve(segment.count)
-    count = documents.count
-    for (index, document) in documents.enumerated() {
-      places[index] = document
-      sums[index] = 0
+    count = 0
+    add(documents)
+  }
+
+  /// Adds some behind the others, unless they are there.
+  mutating func add(_ more: [UInt16]) {
+    let known = more.count > 8 && count > 0 ? flags(below: places.count) : nil
+    let before = count
+    for document in more where !(known?[Int(document)] ?? places[..<before].contains(document)) {
+      places[count] = document
+      sums[count] = 0
+      count += 1
     }
   }
 
@@ -187,21 +195,6 @@ struct Matches {
 
   private mutating func clear(below end: Int) {
     unsafe impacts.withUnsafeMutableBufferPointer { unsafe $0[..<end].update(repeating: 0) }
-  }
-
-  /// Adds up what some of the words say, for documents that hold at least one; `find` asks for all.
-  mutating func findSome(_ words: [Alternatives], worths: [Int32], in segment: SearchSegment) {
-    var total = [Int32](repeating: 0, count: segment.count)
-    for (word, worth) in zip(words, worths) {
-      find([word], worths: [worth], in: segment)
-      for index in 0..<count { total[Int(places[index])] += sums[index] }
-    }
-    count = 0
-    for (document, sum) in total.enumerated() where sum > 0 {
-      places[count] = UInt16(document)
-      sums[count] = sum
-      count += 1
-    }
   }
 }
 

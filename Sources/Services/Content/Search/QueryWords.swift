@@ -9,6 +9,8 @@ struct QueryWord: Equatable {
   var isQuoted = false
   /// The same number written the other way: "ii" for "2".
   var numeral: [UInt8]?
+  /// Whether it is an article, a preposition or the like in the viewer's language, where that is not English.
+  var isLocalStopWord = false
   /// The keys of the genres that it names in the viewer's language.
   var translatedGenres: [[UInt8]] = []
 
@@ -17,16 +19,6 @@ struct QueryWord: Equatable {
 }
 
 struct QueryWords {
-  /// Sequels are numbered either way. "I" is left out, since it is usually the pronoun.
-  private static let numerals: [[UInt8]: [UInt8]] = {
-    var numerals: [[UInt8]: [UInt8]] = [:]
-    for (number, roman) in zip(2..., "ii iii iv v vi vii viii ix x xi xii xiii".split(separator: " ")) {
-      numerals[Array("\(number)".utf8)] = Array(roman.utf8)
-      numerals[Array(roman.utf8)] = Array("\(number)".utf8)
-    }
-    return numerals
-  }()
-
   /// Each once, in the order of the text.
   var words: [QueryWord] = []
   /// Numbers of words that must follow one another.
@@ -34,15 +26,33 @@ struct QueryWords {
   /// All the text as titles are sorted (`Tokenizer.key`).
   var key: [UInt8] = []
 
+  /// Whether these are not the words as they were typed.
+  private(set) var isOtherReading = false
+  /// Whether each is taken as the beginning of a word, which only a title may match.
+  var isShortened = false
+
   init(_ query: SearchQuery) {
     let text = query.text.utf8.prefix(SearchLimits.maxQueryBytes)
     let parts = text.split(separator: UInt8(ascii: "\""), omittingEmptySubsequences: false)
     for (index, part) in parts.enumerated() {
       add(part, isQuoted: index % 2 == 1, isOpen: index == parts.count - 1 && !query.isComplete)
     }
-    for index in words.indices { words[index].translatedGenres = query.genreTranslations.genres(namedBy: words[index]) }
+    let stopWords = Vocabulary.stopWords(of: query.language)
+    for index in words.indices {
+      words[index].translatedGenres = query.localWords.genres(namedBy: words[index])
+      words[index].isLocalStopWord = stopWords.contains(words[index].text)
+    }
     key = Tokenizer.key(String(decoding: text, as: UTF8.self))
   }
+
+  /// Another reading of a query, which has no quotes.
+  init(_ words: [QueryWord]) {
+    self.words = words
+    isOtherReading = true
+    key = Array(words.map(\.text).joined(separator: [UInt8(ascii: " ")]))
+  }
+
+  var hasQuotes: Bool { words.contains(where: \.isQuoted) }
 
   /// With `isOpen` the text may still be typed: a word at its very end is a prefix.
   private mutating func add(_ part: Substring.UTF8View.SubSequence, isQuoted: Bool, isOpen: Bool) {
@@ -52,7 +62,7 @@ struct QueryWords {
       if tokens.isTail { continue }
       let isLast = isOpen && !isQuoted && tokens.isAtEnd
       var word = QueryWord(text: tokens.word, isPrefix: isLast || tokens.isLone, isQuoted: isQuoted)
-      if !isQuoted, !words.isEmpty { word.numeral = Self.numerals[word.text] }
+      if !isQuoted, !words.isEmpty { word.numeral = Vocabulary.otherNumeral(of: word.text) }
       if let known = words.firstIndex(where: { $0.text == word.text }) {
         words[known].isPrefix = words[known].isPrefix && word.isPrefix
         words[known].isQuoted = words[known].isQuoted || isQuoted

@@ -20,14 +20,17 @@ enum Ranking {
   /// How often a word stands in each field of a document, or how many words they have.
   struct Counts {
     var title = 0
+    var otherName = 0
     var people = 0
     var synopsis = 0
   }
 
   /// 1...255.
   static func impact(_ count: Counts, in lengths: Counts) -> UInt8 {
+    let name = max(
+      weighted(count.title, of: lengths.title, title), weighted(count.otherName, of: lengths.otherName, title))
     let sum =
-      weighted(count.title, of: lengths.title, title) + weighted(count.people, of: lengths.people, people)
+      name + weighted(count.people, of: lengths.people, people)
       + weighted(count.synopsis, of: lengths.synopsis, synopsis)
     return UInt8(max(1, min(255, (255 * sum / (saturation + sum)).rounded())))
   }
@@ -36,6 +39,12 @@ enum Ranking {
     guard count > 0 else { return 0 }
     let relative = Float(length) / field.meanWords
     return field.weight * Float(count) / (1 - field.lengthShare + field.lengthShare * relative)
+  }
+
+  /// By the impact of a synopsis' word, what it counts in a description: the same BM25, with a smaller k1.
+  static let describingImpacts: [Float] = (0...255).map { impact in
+    let occurrences = saturation * Float(impact) / max(1, 255 - Float(impact))
+    return occurrences / (0.6 + occurrences)
   }
 
   /// What a word is worth that stands in `count` of `total` documents, in 256ths.
@@ -59,6 +68,8 @@ enum Ranking {
   static let wholeTitle: UInt8 = 255
   /// Its title is the query behind an article.
   static let titleBehindArticle: UInt8 = 240
+  /// Its title is the query in another form (`LooseNames`).
+  static let looseTitle: UInt8 = 160
   /// Its title begins with the query, by the share of the title that is typed.
   static let titleStart: UInt8 = 100
   /// What the words count as in a title that begins with the query. Their own score would reorder such titles by what
@@ -71,5 +82,6 @@ enum Ranking {
 
   static let prefixWeight = 200
   static let numeralWeight = 240
+  static let formWeight = 220
   static func similarWeight(edits: Int) -> Int { edits == 1 ? 180 : 120 }
 }

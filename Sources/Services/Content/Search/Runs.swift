@@ -3,22 +3,25 @@
 /// How far a search goes for each word. It goes further while results are missing, and what is found nearer comes
 /// first.
 enum Reach: CaseIterable {
-  /// Every word stands in the title or among the people.
+  /// Every word stands in a name or among the people, or a whole name is loosely the query.
   case names
-  /// The whole title is the query but for one letter.
+  /// A whole name is the query but for one letter.
   case alike
   /// The best few of `episodes`.
   case leadingEpisodes
+  /// As `names`, with the words' other forms, and with their spaces elsewhere.
+  case forms
   /// Every word is in the names, the genres or the synopsis.
   case anywhere
   /// Every word is in one episode's name, or in its series' title.
   case episodes
   /// Every word or one that is spelt like it.
   case similar
-  /// Some of the words.
-  case some
+  /// Some of the words in any form, or their meaning.
+  case described
 
-  var allowsEdits: Bool { self == .alike || self == .similar || self == .some }
+  var allowsEdits: Bool { self == .alike || self == .similar || self == .described }
+  var isOfNames: Bool { self == .names || self == .forms }
 }
 
 /// Postings that stand for a word of the query.
@@ -64,11 +67,11 @@ extension SearchSegment {
   }
 
   /// `similar` are words that may have been meant by it.
-  func alternatives(for word: QueryWord, reach: Reach, similar: [SimilarWord]) -> Alternatives {
+  func alternatives(for word: QueryWord, reach: Reach, similar: [SimilarWord] = []) -> Alternatives {
     var found = Alternatives()
     add(word, in: .names, to: &found)
-    if reach != .names { add(word, in: .synopses, to: &found) }
-    if reach != .names, !word.isQuoted { addGenres(of: word, to: &found) }
+    if !reach.isOfNames { add(word, in: .synopses, to: &found) }
+    if !reach.isOfNames, !word.isQuoted { addGenres(of: word, to: &found) }
     if let index = word.numeral.flatMap(names.words.index) {
       let range = names.range(words: index..<index + 1)
       found.add(Run(part: .names, range: range, weight: Ranking.numeralWeight, isOfWord: false))
@@ -78,6 +81,14 @@ extension SearchSegment {
       found.add(Run(part: .names, range: range, weight: Ranking.similarWeight(edits: one.edits), isOfWord: false))
     }
     return found
+  }
+
+  func add(_ forms: WordForms, in part: Run.Part, to found: inout Alternatives, work: inout Int) {
+    let postings = postings(part)
+    for index in forms.indices(in: postings.words, work: &work) {
+      let range = postings.range(words: index..<index + 1)
+      found.add(Run(part: part, range: range, weight: Ranking.formWeight, isOfWord: false))
+    }
   }
 
   func episodeAlternatives(for word: QueryWord) -> Alternatives {

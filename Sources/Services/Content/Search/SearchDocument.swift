@@ -19,9 +19,12 @@ public struct SearchDocument: Equatable, Sendable {
   /// The caller's own, by which a filter is asked about it. It has 32 bits.
   public var number: Int
   public var title: String
+  /// Its original title, aliases and translations. Latin forms of all its names are added.
+  public var otherNames: [String] = []
   /// Names of cast and crew.
   public var people: [String]
   public var synopsis: String
+  public var translatedSynopses: [String] = []
   public var genres: [String]
   /// Codes of what it can be heard or read in; a filter compares them.
   public var languages: [String]
@@ -32,7 +35,7 @@ public struct SearchDocument: Equatable, Sendable {
   public var maturity: UInt8
   /// 0...1, where 1 is the most watched title. It breaks ties and a little more.
   public var popularity: Double
-  /// In any state: `SearchFilter.admitsEpisode` decides which are found.
+  /// In any state: `SearchFilter.admitsEpisode` decides which are found. One may be listed once for each name.
   public var episodes: [Episode]
 
   public init(
@@ -53,6 +56,9 @@ public struct SearchDocument: Equatable, Sendable {
     self.popularity = popularity
     self.episodes = episodes
   }
+
+  /// Whether indexing it needs ICU's transliterator, which is too slow for an event loop.
+  public var needsLatinForms: Bool { ([title] + otherNames).contains(where: LatinForms.isNeeded) }
 }
 
 /// The numbers of a document that filters, facets and ranking look at.

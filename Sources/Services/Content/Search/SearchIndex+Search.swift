@@ -4,15 +4,19 @@ extension SearchIndex {
   /// The best titles for a query, by all its words; without any, all that the filter admits.
   public func search(_ query: SearchQuery) -> SearchResults {
     let words = QueryWords(query)
-    if words.words.isEmpty { return browse(query) }
     // Taken out of the class, and not kept here besides: a second reference would have them copied.
     var tables = Matches()
     swap(&tables, &matches)
-    var run = SearchRun(query, words: words, segments: segments, matches: consume tables)
+    var run = SearchRun(
+      query, words: words, segments: segments, stemmers: stemmers.all(for: query.language), matches: consume tables)
     run.run()
     var results = SearchResults()
-    results.hits = run.found.dropFirst(max(query.offset, 0)).map { hit($0, words.words) }
-    results.facets = query.countsFacets ? run.facets ?? SearchFacets() : nil
+    results.hits = run.found.dropFirst(max(query.offset, 0)).prefix(max(query.limit, 0)).map {
+      hit($0, words.words, localName: query.localName)
+    }
+    results.facets = query.countsFacets ? run.facets : nil
+    results.isDescription = run.isDescription
+    results.isUnmatched = run.nearest == nil || run.nearest == .described
     results.isPartial = run.matches.isCut
     results.work = run.matches.work
     results.correction = run.meant.map { spelling(of: $0, best: run.found.first, words.words) }
@@ -28,12 +32,14 @@ extension SearchIndex {
     return String(decoding: key, as: UTF8.self)
   }
 
-  private func hit(_ found: Found, _ words: [QueryWord]) -> SearchHit {
+  private func hit(_ found: Found, _ words: [QueryWord], localName: ((String) -> String?)? = nil) -> SearchHit {
     let segment = segments[found.segment].segment
-    let title = segment.titles.string(Int(found.document))
+    let id = segment.ids.string(Int(found.document))
+    let title = localName?(id) ?? segment.titles.string(Int(found.document))
+    let isMarked = !words.isEmpty && found.reach != .described
     return SearchHit(
-      id: segment.ids.string(Int(found.document)), title: title,
-      highlights: Highlights.ranges(of: words, in: title, allowsEdits: found.reach.allowsEdits),
+      id: id, title: title,
+      highlights: isMarked ? Highlights.ranges(of: words, in: title, allowsEdits: found.reach.allowsEdits) : [],
       episodeID: found.episode.map(segment.episodes.ids.string))
   }
 }

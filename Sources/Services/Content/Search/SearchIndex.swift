@@ -36,11 +36,15 @@ public final class SearchIndex {
   private var merging: SegmentMerge?
   /// The tables of the last search.
   var matches = Matches()
+  let stemmers = Stemmers()
 
   public init() {}
 
   /// How many documents there are.
   public var count: Int { segments.reduce(0) { $0 + $1.count } }
+  /// Some may be those of documents that are gone.
+  public var genres: Set<String> { Set(segments.lazy.flatMap(\.segment.genres.names)) }
+
   /// What it takes in memory.
   public var byteCount: Int {
     segments.reduce(0) { $0 + $1.segment.byteCount + $1.removed.words.count * 8 + $1.popularity.count }

@@ -10,7 +10,14 @@ public struct SearchQuery {
   public var limit: Int
   /// Whether to count all that match, by genre, decade and kind.
   public var countsFacets: Bool
-  public var genreTranslations = GenreTranslations()
+  /// The viewer's, for the forms of words (BCP 47).
+  public var language: String?
+  public var localWords = LocalWords()
+  /// The name that the viewer is shown for an ID, if it is not the title.
+  public var localName: ((String) -> String?)?
+  /// By `SearchDocument.number`, the cosine between the text and the nearest sentence of the synopsis. It is used only
+  /// for a description (`SearchResults.isDescription`).
+  public var meanings: [Float] = []
 
   public init(
     _ text: String, isComplete: Bool = false, filter: SearchFilter = SearchFilter(), offset: Int = 0, limit: Int = 10,
@@ -41,6 +48,8 @@ public struct SearchFilter {
   /// Whether an episode's name may match. Unlike the other conditions, nil admits none.
   public var admitsEpisode: EpisodeCheck?
   private(set) var numbers: BitSet?
+  /// Genres that the query's words name. A title needs one of each list.
+  var namedGenres: [[String]] = []
 
   public init() {}
 

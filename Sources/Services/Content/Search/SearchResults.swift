@@ -7,6 +7,10 @@ public struct SearchResults: Equatable, Sendable {
   public var correction: String?
   /// Whether the query was so dear that it ended early (`SearchLimits.maxWork`): there may be better results.
   public var isPartial = false
+  /// Whether no title has all words of the query, in any form or spelling.
+  public var isUnmatched = false
+  /// Whether the query was read as a description of a plot, so that `SearchQuery.meanings` would improve the results.
+  public var isDescription = false
   /// What it cost, in postings visited.
   public var work = 0
 }

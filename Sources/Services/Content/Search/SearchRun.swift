@@ -2,60 +2,54 @@
 // changes what comes first, so the second page goes on where the first one ended.
 
 struct SearchRun {
+  private static let fewResults = 10
+  private static let checkedNames = 3
+  private static let promotedNames = 2
+  /// In postings.
+  private static let workOfTitleKey = 100
+
   private let query: SearchQuery
-  private let words: QueryWords
   private let segments: [LiveSegment]
-  private let filters: [SegmentFilter]
-  private var titleStarts: [TitleStarts]
+  private let stemmers: [Stemmer]
+  /// The reading of the query that is searched for now.
+  private var words: QueryWords
+  private var filters: [SegmentFilter]
+  private var titleStarts: [TitleStarts] = []
+  private var hasLooseName = false
+  private var hasSearchedForms = false
+  private var counter: FacetCounter
   private(set) var matches: Matches
   private(set) var found: [Found] = []
-  private(set) var facets: SearchFacets?
   /// What was probably meant, where the search went as far as to ask.
   private(set) var correction: Correction?
   /// The nearest reach that has found anything.
   private(set) var nearest: Reach?
+  private(set) var isDescription = false
   /// The series that match by an episode.
   private var episodeHits: [Found] = []
 
-  init(_ query: SearchQuery, words: QueryWords, segments: [LiveSegment], matches: consuming Matches) {
+  init(
+    _ query: SearchQuery, words: QueryWords, segments: [LiveSegment], stemmers: [Stemmer], matches: consuming Matches
+  ) {
     self.query = query
     self.words = words
     self.segments = segments
+    self.stemmers = stemmers
     self.matches = matches
     self.matches.work = 0
+    counter = FacetCounter(segmentCount: segments.count)
     filters = segments.map { SegmentFilter(query.filter, $0) }
-    titleStarts = segments.map { TitleStarts(words.key, in: $0.segment) }
   }
 
-  /// How many are to be found, with those of earlier pages.
+  var facets: SearchFacets { counter.facets }
+
+  /// How many are to be found, with those of earlier pages. A small limit must not change the order or the facets.
   private var wanted: Int {
-    let limit = min(max(query.limit, 0), SearchLimits.maxResults)
+    let limit = min(max(query.limit, query.countsFacets ? Self.fewResults : Self.checkedNames), SearchLimits.maxResults)
     return min(min(max(query.offset, 0), SearchLimits.maxResults) + limit, SearchLimits.maxResults)
   }
 
-  mutating func run() {
-    guard !words.words.isEmpty else { return }
-    // What stands in quotes is meant as it is.
-    let isExact = words.words.allSatisfy(\.isQuoted)
-    for reach in Reach.allCases where !(isExact && reach.allowsEdits) {
-      if reach == .alike, !found.isEmpty || words.words.count == 1 { continue }
-      if reach == .similar {
-        guard mayBeMisspelt else { continue }
-        correct()
-      }
-      if reach == .some, !found.isEmpty || words.words.count == 1 { break }
-      if reach == .leadingEpisodes || reach == .episodes { takeEpisodes(reach) } else { search(reach) }
-      if nearest == nil, !found.isEmpty { nearest = reach }
-      if found.count >= wanted, facets != nil || !query.countsFacets { break }
-      if matches.isCut { break }
-    }
-  }
-
-  /// Words that stand together in some title are hardly misspelt. A single one may be, or words that do not.
-  private var mayBeMisspelt: Bool {
-    found.count < Self.fewResults && (nearest != .names || words.words.count == 1)
-  }
-  private static let fewResults = 10
+  private var isFull: Bool { found.count >= wanted }
 
   /// The query as it was probably meant, where as it is typed it found nothing.
   var meant: [UInt8]? {
@@ -66,43 +60,322 @@ struct SearchRun {
     }
   }
 
-  /// From here on titles are held against what was meant.
-  private mutating func correct() {
-    let correction = Correction(words, in: segments, work: &matches.work)
-    self.correction = correction
-    guard correction.isChanged else { return }
-    titleStarts = segments.map { TitleStarts(correction.key, in: $0.segment, isGuess: true) }
+  // MARK: Readings
+
+  mutating func run() {
+    let typed = words
+    guard !typed.words.isEmpty else {
+      let signs = query.text.utf8.prefix(SearchLimits.maxQueryBytes).filter { $0 != UInt8(ascii: " ") }
+      return browse(beginningWith: signs)
+    }
+    read(typed)
+    go(through: [.names, .alike])
+    guard !isFull || query.countsFacets else { return }
+    var wishes: Wishes?
+    if typed.phrases.isEmpty, nearest != .alike {
+      wishes = Wishes(typed, local: query.localWords, genres: GenreNames(segments: segments), stemmers: stemmers)
+    }
+    if let wishes, wishes.rest.isEmpty || !isName {
+      // `anywhere` may not follow, and count them.
+      if query.countsFacets { search(.names, isLast: true) }
+      if grant(wishes), typed.words.count > 1 { return }
+      filters = segments.map { SegmentFilter(query.filter, $0) }
+      read(typed)
+    }
+    go(through: [.leadingEpisodes, .forms, .anywhere, .episodes, .similar])
+    describe(in: wishes?.years)
   }
 
-  private mutating func search(_ reach: Reach) {
-    let alternatives = segments.enumerated().map { place, live in
-      words.words.enumerated().map { word, text in
-        live.segment.alternatives(for: text, reach: reach, similar: correction?.similar[place][word] ?? [])
+  private mutating func read(_ reading: QueryWords) {
+    words = reading
+    episodeHits = []
+    titleStarts = segments.map { TitleStarts(reading.key, in: $0.segment, language: query.language) }
+  }
+
+  /// Whether one of the first results has the words in one name, in their order or loosely.
+  private var isName: Bool {
+    hasLooseName
+      || found.prefix(Self.checkedNames).contains { one in
+        let segment = segments[one.segment].segment
+        let names = [segment.titles.string(Int(one.document))] + segment.otherNames.given(of: Int(one.document))
+        return names.contains { Tokenizer.key($0).holds(words.key) }
+      }
+  }
+
+  /// By segment, the documents with a name that is loosely the words.
+  private var looseMatches: [[UInt16]] {
+    let hashes = words.hasQuotes ? [] : LooseNames.hashes(of: words.key[...], stemmers[0])
+    return segments.map { $0.segment.looseNames.documents(withAnyOf: hashes) }
+  }
+
+  /// The best of them come first, or right behind a title that begins with the words as they are.
+  private mutating func promoteLooseNames() {
+    func begins(_ one: Found) -> Bool { titleStarts[one.segment].bonus(of: one.document) > 0 }
+    var selection = Selection(limit: Self.promotedNames, segments: segments)
+    for (place, documents) in looseMatches.enumerated() {
+      for document in documents {
+        let score = Int32(segments[place].popularity[Int(document)])
+        let one = Found(score: score, segment: place, document: document, reach: .names)
+        if !begins(one), filters[place].admits(Int(document)) { selection.offer(one) }
       }
     }
+    let promoted = selection.finish()
+    guard !promoted.isEmpty else { return }
+    hasLooseName = true
+    found.removeAll { one in promoted.contains { $0.key == one.key } }
+    found.insert(contentsOf: promoted, at: found.first.map(begins) == true ? 1 : 0)
+  }
+
+  /// Searches for the other words among the titles that are wished for.
+  /// - Returns: whether there are any.
+  private mutating func grant(_ wishes: Wishes) -> Bool {
+    filters = segments.map { SegmentFilter(wishes.narrowing(query.filter), $0) }
+    if wishes.rest.isEmpty {
+      browse()
+    } else {
+      read(QueryWords(wishes.rest))
+      go(through: [.names, .forms, .anywhere], promotes: false)
+      // "Space documentary" asks for a genre, but a long description only mentions one.
+      if wishes.rest.count > 2, found.count < Self.fewResults, nearest?.isOfNames != true { return false }
+    }
+    return !found.isEmpty
+  }
+
+  // MARK: Stages
+
+  private mutating func go(through reaches: [Reach], promotes: Bool = true) {
+    // What stands in quotes is meant as it is.
+    let isExact = words.words.allSatisfy(\.isQuoted)
+    for reach in reaches where !matches.isCut {
+      if isFull, !query.countsFacets || reach == .similar { break }
+      switch reach {
+      case .names:
+        search(reach)
+        if promotes, words.words.count > 1 { promoteLooseNames() }
+      case .anywhere: search(reach)
+      case .alike: if !isExact, found.isEmpty, words.words.count > 1 { search(reach) }
+      case .forms: if !isExact, found.isEmpty || nearest == .leadingEpisodes || hasLooseName { searchForms() }
+      case .leadingEpisodes, .episodes: takeEpisodes(reach)
+      case .similar: if !isExact, mayBeMisspelt { searchSimilar() }
+      case .described: break
+      }
+      note(reach)
+    }
+  }
+
+  private mutating func note(_ reach: Reach) { if nearest == nil, !found.isEmpty { nearest = reach } }
+
+  /// Words that stand together in some title are hardly misspelt. A single one may be, or words that do not.
+  private var mayBeMisspelt: Bool {
+    found.count < Self.fewResults && (nearest != .names || words.words.count == 1)
+  }
+
+  private mutating func searchSimilar() {
+    if !hasSearchedForms, words.words.count == 1 { searchForms() }
+    let correction = Correction(words, in: segments, work: &matches.work)
+    self.correction = correction
+    if correction.isChanged {
+      titleStarts = segments.map {
+        TitleStarts(correction.key, in: $0.segment, language: query.language, isGuess: true)
+      }
+    }
+    search(.similar)
+  }
+
+  private mutating func searchForms() {
+    let typed = words
+    hasSearchedForms = true
+    search(.forms)
+    let readings = Readings(segments: segments).others(of: typed)
+    for reading in readings {
+      read(reading)
+      search(.forms)
+    }
+    if !readings.isEmpty { read(typed) }
+  }
+
+  /// Without words: the most watched first, and of those that are watched alike the newest.
+  /// - Parameter signs: a query such as "?!", which only the start of a title can match.
+  private mutating func browse(beginningWith signs: [UInt8] = []) {
+    let before = foundKeys
+    var selection = Selection(limit: wanted - found.count, segments: segments)
+    for (place, live) in segments.enumerated() {
+      let filter = filters[place]
+      func admits(_ document: Int) -> Bool {
+        (signs.isEmpty || live.segment.titles[document].starts(with: signs)) && filter.admits(document)
+      }
+      matches.work += live.segment.count
+      if query.countsFacets {
+        counter.add((0..<live.segment.count).filter(admits).map { UInt16($0) }[...], of: live.segment, at: place)
+      }
+      // Ties go by ID, as the documents do. So after a score has lost once, it cannot win in this segment.
+      var lost = Int32.min
+      for document in 0..<live.segment.count {
+        let score = Int32(live.popularity[document]) << 16 | Int32(live.segment.facts[document].year)
+        guard score > lost else { continue }
+        let found = Found(score: score, segment: place, document: UInt16(document), reach: .names)
+        if !selection.wouldTake(found) {
+          lost = score
+        } else if admits(document), !before.contains(found.key) {
+          selection.offer(found)
+        }
+      }
+    }
+    found += selection.finish()
+    note(.names)
+  }
+
+  private mutating func describe(in years: ClosedRange<Int>?) {
+    var telling = words.words.filter { !$0.isLocalStopWord && !Vocabulary.stopWords.contains($0.text) }
+    let isOpen = found.isEmpty || (nearest == .anywhere && found.count < Self.fewResults && telling.count > 2)
+    guard isOpen, !isFull, !matches.isCut, !words.hasQuotes, words.words.count > 1, !telling.isEmpty else { return }
+    isDescription = true
+    // A description's last word is complete, unless no word is spelt so.
+    for index in telling.indices where telling[index].isPrefix {
+      telling[index].isPrefix = !segments.contains { $0.segment.synopses.words.index(of: telling[index].text) != nil }
+    }
+    var filter = query.filter
+    filter.years = filter.years ?? years
+    let filters = segments.map { SegmentFilter(filter, $0) }
+    let similar = { [words, correction] (place: Int, word: QueryWord) -> [SimilarWord] in
+      words.words.firstIndex { $0.text == word.text }.flatMap { correction?.similar[place][$0] } ?? []
+    }
+    let scores = Description(telling, meanings: query.meanings)
+      .scores(in: segments, filters: filters, stemmers: stemmers, similar: similar, work: &matches.work)
+    let before = foundKeys
+    var selection = Selection(limit: Description.maxResults, segments: segments)
+    for (place, scores) in scores.enumerated() {
+      for score in scores {
+        let one = Found(score: score.value, segment: place, document: score.document, reach: .described)
+        if selection.wouldTake(one), !before.contains(one.key), filters[place].admits(Int(one.document)) {
+          selection.offer(one)
+        }
+      }
+    }
+    let best = selection.finish()
+    for (place, live) in segments.enumerated() where query.countsFacets {
+      counter.add(best.filter { $0.segment == place }.map(\.document)[...], of: live.segment, at: place)
+    }
+    found += best
+    note(.described)
+  }
+
+  // MARK: Words
+
+  private var foundKeys: Set<Int> { Set(found.map(\.key)) }
+
+  /// - Parameter isLast: whether `anywhere` may not follow.
+  private mutating func search(_ reach: Reach, isLast: Bool = false) {
+    let loose = reach == .forms ? looseMatches : []
+    guard let alternatives = alternatives(for: reach, isNeeded: loose.contains { !$0.isEmpty }) else { return }
     let total = segments.reduce(0) { $0 + $1.segment.count }
     let worths = words.words.indices.map { word in
       Ranking.worth(alternatives.reduce(0) { $0 + $1[word].count }, of: total)
     }
     let most = worths.reduce(0) { $0 + Int($1) }  // times 255 is what all words give at most
     let before = foundKeys
-    var selection = Selection(limit: wanted - found.count, segments: segments)
-    var counted = SearchFacets()
-    for index in segments.indices {
-      match(alternatives[index], worths: worths, in: index, reach: reach)
-      if query.countsFacets, facets == nil, reach != .names, reach != .alike {
-        counted.add(matches.documents, of: segments[index].segment)
+    var selection = Selection(limit: max(0, wanted - found.count), segments: segments)
+    for (place, live) in segments.enumerated() {
+      if reach == .forms { titleStarts[place].add(loose: loose[place], in: live.segment) }
+      match(alternatives[place], worths: worths, and: loose.isEmpty ? [] : loose[place], in: place, reach: reach)
+      if query.countsFacets {
+        // `anywhere` has the other matches of `names` too.
+        let isPartOfNext = reach == .names && !isLast
+        if !isPartOfNext { counter.add(matches.documents, of: live.segment, at: place) }
       }
-      select(in: index, reach: reach, most: most, before: before, into: &selection)
-      if query.countsFacets, reach == .anywhere { countEpisodes(in: index, into: &counted) }
+      if !isFull { select(in: place, reach: reach, most: most, before: before, into: &selection) }
     }
     found += selection.finish()
-    if query.countsFacets, facets == nil, counted.total > 0 { facets = counted }
   }
 
-  private var foundKeys: Set<Int> { Set(found.map { $0.segment << 16 | Int($0.document) }) }
+  /// For each segment and word. Nil if they are only those of `names` again.
+  private mutating func alternatives(for reach: Reach, isNeeded: Bool) -> [[Alternatives]]? {
+    let forms = reach == .forms ? words.words.map { WordForms($0, stemmers) } : []
+    var hasForms = isNeeded
+    var all: [[Alternatives]] = []
+    for (place, live) in segments.enumerated() {
+      var own: [Alternatives] = []
+      for (index, word) in words.words.enumerated() {
+        let similar = reach == .similar ? correction?.similar[place][index] : nil
+        var found = live.segment.alternatives(for: word, reach: reach, similar: similar ?? [])
+        let count = found.count
+        if reach == .forms { live.segment.add(forms[index], in: .names, to: &found, work: &matches.work) }
+        if found.count > count { hasForms = true }
+        own.append(found)
+      }
+      all.append(own)
+    }
+    return reach == .forms && !hasForms && !words.isOtherReading ? nil : all
+  }
+
+  /// Whether the filter is asked about all documents that match, not only those that may be among the best.
+  private var filtersAll: Bool { query.countsFacets || !words.phrases.isEmpty }
+
+  /// Finds the documents of a segment that match, hold the phrases and pass the filter, as far as it is asked now.
+  private mutating func match(
+    _ words: [Alternatives], worths: [Int32], and loose: [UInt16], in index: Int, reach: Reach
+  ) {
+    let segment = segments[index].segment
+    if reach == .alike {
+      matches.take(segment.order.documents(alike: self.words.key, work: &matches.work), of: segment)
+    } else {
+      matches.find(words, worths: worths, in: segment, inOrder: !self.words.phrases.isEmpty)
+    }
+    if self.words.isShortened { keepTitlesWithEachWord(in: segment) }
+    if self.words.phrases.isEmpty { matches.add(loose) }
+    let filter = filters[index]
+    if filtersAll, !filter.admitsAll { matches.filter { filter.admits($0) } }
+    for phrase in self.words.phrases where !matches.documents.isEmpty {
+      var check = PhraseCheck(phrase.map { self.words.words[$0] }, in: segment)
+      var work = matches.work
+      matches.filter { document in
+        work < SearchLimits.maxWork && check.holds(UInt16(document), work: &work)
+      }
+      matches.work = work
+    }
+  }
+
+  private mutating func keepTitlesWithEachWord(in segment: SearchSegment) {
+    let beginnings = words.words.map(\.text)
+    var work = matches.work
+    matches.filter { document in
+      work += Self.workOfTitleKey
+      return work < SearchLimits.maxWork && beginnings.allSatisfy(Tokenizer.key(segment.titles.string(document)).holds)
+    }
+    matches.work = work
+  }
+
+  private func select(in place: Int, reach: Reach, most: Int, before: Set<Int>, into selection: inout Selection) {
+    let (documents, scores, shares) = (matches.documents, matches.scores, segments[place].popularity)
+    let bonuses = reach.isOfNames || reach == .similar ? titleStarts[place].bonuses : []
+    let popularity = Int32(most) * Int32(Ranking.popularity)
+    let wordsOfStart = Int32(most) * Int32(Ranking.wordsOfTitleStart)
+    let filter = filters[place]
+    let isFiltered = filtersAll || filter.admitsAll
+    var (least, lastTie) = (selection.least, selection.lastTie(in: place))
+    for index in documents.indices {
+      let document = Int(documents[index])
+      let bonus = bonuses.isEmpty ? 0 : bonuses[document]
+      let isStart = bonus > 0 && bonus <= Ranking.looseTitle
+      var score = (isStart ? wordsOfStart : scores[index]) + Int32(bonus) * Int32(most)
+      score += (Int32(shares[document]) * popularity) >> 8
+      guard score > least || score == least && document < lastTie else { continue }
+      let found = Found(score: score, segment: place, document: documents[index], reach: reach)
+      guard selection.wouldTake(found) else {
+        lastTie = document
+        continue
+      }
+      guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(found.key)
+      else { continue }
+      selection.offer(found)
+      (least, lastTie) = (selection.least, selection.lastTie(in: place))
+    }
+  }
+
+  // MARK: Episodes
 
   private mutating func takeEpisodes(_ reach: Reach) {
+    if reach == .episodes, query.countsFacets { for place in segments.indices { countEpisodes(in: place) } }
     var limit = wanted - found.count
     guard limit > 0 else { return }
     if reach == .leadingEpisodes {
@@ -112,7 +385,7 @@ struct SearchRun {
     guard !episodeHits.isEmpty else { return }
     let before = foundKeys
     var selection = Selection(limit: limit, segments: segments)
-    for hit in episodeHits where !before.contains(hit.segment << 16 | Int(hit.document)) {
+    for hit in episodeHits where !before.contains(hit.key) {
       if reach == .episodes || mayLead(hit) { selection.offer(hit) }
     }
     found += selection.finish()
@@ -136,98 +409,19 @@ struct SearchRun {
     }
   }
 
-  /// Counts the series that match by an episode and are not in `matches`.
-  private mutating func countEpisodes(in place: Int, into counts: inout SearchFacets) {
+  private mutating func countEpisodes(in place: Int) {
     let segment = segments[place].segment
     guard let search = EpisodeSearch(words, filter: query.filter, in: segment) else { return }
-    let isCounted = matches.flags(below: segment.count)
+    let isCounted = counter.flags(of: segment, at: place)
     let filter = filters[place]
     let series = search.find(using: &matches) { !isCounted[$0] && filter.admits($0) }.map(\.document)
-    if !series.isEmpty { counts.add(series[...], of: segment) }
-  }
-
-  /// Whether the filter is asked about all documents that match, not only those that may be among the best.
-  private var filtersAll: Bool { query.countsFacets || !words.phrases.isEmpty }
-
-  /// Finds the documents of a segment that match, hold the phrases and pass the filter, as far as it is asked now.
-  private mutating func match(_ words: [Alternatives], worths: [Int32], in index: Int, reach: Reach) {
-    let segment = segments[index].segment
-    switch reach {
-    case .alike:
-      matches.take(segment.order.documents(alike: self.words.key, work: &matches.work).sorted(), of: segment)
-    case .some: matches.findSome(words, worths: worths, in: segment)
-    default: matches.find(words, worths: worths, in: segment, inOrder: !self.words.phrases.isEmpty)
-    }
-    let filter = filters[index]
-    if filtersAll, !filter.admitsAll { matches.filter { filter.admits($0) } }
-    for phrase in self.words.phrases where !matches.documents.isEmpty {
-      var check = PhraseCheck(phrase.map { self.words.words[$0] }, in: segment)
-      var work = matches.work
-      matches.filter { document in
-        work < SearchLimits.maxWork && check.holds(UInt16(document), work: &work)
-      }
-      matches.work = work
-    }
-  }
-
-  private func select(in place: Int, reach: Reach, most: Int, before: Set<Int>, into selection: inout Selection) {
-    let (documents, scores, shares) = (matches.documents, matches.scores, segments[place].popularity)
-    let bonuses = reach == .names || reach == .similar ? titleStarts[place].bonuses : []
-    let popularity = Int32(most) * Int32(Ranking.popularity)
-    let wordsOfStart = Int32(most) * Int32(Ranking.wordsOfTitleStart)
-    let filter = filters[place]
-    let isFiltered = filtersAll || filter.admitsAll
-    var (least, lastTie) = (selection.least, selection.lastTie(in: place))
-    for index in documents.indices {
-      let document = Int(documents[index])
-      let bonus = bonuses.isEmpty ? 0 : bonuses[document]
-      let isStart = bonus > 0 && bonus <= Ranking.titleStart
-      var score = (isStart ? wordsOfStart : scores[index]) + Int32(bonus) * Int32(most)
-      score += (Int32(shares[document]) * popularity) >> 8
-      guard score > least || score == least && document < lastTie else { continue }
-      let found = Found(score: score, segment: place, document: documents[index], reach: reach)
-      guard selection.wouldTake(found) else {
-        lastTie = document
-        continue
-      }
-      guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(place << 16 | document)
-      else { continue }
-      selection.offer(found)
-      (least, lastTie) = (selection.least, selection.lastTie(in: place))
-    }
+    counter.add(series[...], of: segment, at: place)
   }
 }
 
-/// Which documents of a segment are there and pass the query's filter.
-struct SegmentFilter {
-  private let segment: SearchSegment
-  private let removed: BitSet
-  private let filter: SearchFilter
-  /// For each set of labels whether it is right; nil when any will do.
-  private let genres: [Bool]?
-  private let languages: [Bool]?
-  let admitsAll: Bool
-
-  init(_ filter: SearchFilter, _ live: LiveSegment) {
-    segment = live.segment
-    removed = live.removed
-    self.filter = filter
-    genres = filter.genre.map(live.segment.genres.setsHolding)
-    languages = filter.language.map(live.segment.languages.setsHolding)
-    admitsAll =
-      removed.population == 0 && filter.maxMaturity == .max && filter.genre == nil && filter.language == nil
-      && filter.kind == nil && filter.years == nil && filter.admits == nil && filter.numbers == nil
-  }
-
-  func admits(_ document: Int) -> Bool {
-    if removed.contains(document) { return false }
-    let facts = segment.facts[document]
-    guard facts.maturity <= filter.maxMaturity else { return false }
-    if let kind = filter.kind, facts.kind != kind { return false }
-    if let years = filter.years, !years.contains(Int(facts.year)) { return false }
-    if let genres, !genres[Int(segment.genres.sets[document])] { return false }
-    if let languages, !languages[Int(segment.languages.sets[document])] { return false }
-    if let numbers = filter.numbers, !numbers.contains(Int(facts.number)) { return false }
-    return filter.admits?(Int(facts.number)) ?? true
+extension [UInt8] {
+  /// Whether a key has another from the start of one of its words on.
+  fileprivate func holds(_ other: [UInt8]) -> Bool {
+    indices.contains { ($0 == 0 || self[$0 - 1] == UInt8(ascii: " ")) && self[$0...].starts(with: other) }
   }
 }

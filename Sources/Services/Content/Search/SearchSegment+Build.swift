@@ -29,8 +29,8 @@ private struct SegmentBuilder {
   var places: [Place] = []
   /// Words in each field of each document.
   var lengths: [Ranking.Counts] = []
-  /// Where each document's people and synopsis begin.
-  var fieldStarts: [(people: Int, synopsis: Int)] = []
+  /// Where each document's fields begin, after its title.
+  var fieldStarts: [(otherNames: Int, people: Int, synopsis: Int)] = []
 
   /// Documents come in the order of their ids.
   mutating func append(_ document: SearchDocument) {
@@ -47,14 +47,21 @@ private struct SegmentBuilder {
     // A position stays free between fields and between people, so that no phrase spans them.
     var position = 0
     length.title = append(document.title, at: &position, of: number, isName: true)
+    let others = position
+    let names = parts.otherNames.append(document)
+    for name in names { length.otherName += append(name, at: &position, of: number, isName: true) }
+    length.otherName /= max(1, names.count)
     let people = position
     for person in document.people { length.people += append(person, at: &position, of: number, isName: true) }
     // "Dune 2021": the year is among the names, but makes them no longer.
     if document.year > 0 { _ = append("\(document.year)", at: &position, of: number, isName: false) }
     let synopsis = position
     length.synopsis = append(document.synopsis, at: &position, of: number, isName: false)
+    for text in document.translatedSynopses {
+      length.synopsis = max(length.synopsis, append(text, at: &position, of: number, isName: false))
+    }
     lengths.append(length)
-    fieldStarts.append((people, synopsis))
+    fieldStarts.append((others, people, synopsis))
   }
 
   /// Returns how many words there are. What is a name is also found as others write it: "Spider-Man" as "spiderman",
@@ -134,8 +141,11 @@ private struct SegmentBuilder {
       while at < places.endIndex, places[at] >> 16 == document {
         let position = Int(places[at] & 0xFFFF)
         let field = fieldStarts[Int(document)]
-        if position < field.people {
+        if position < field.otherNames {
           count.title += 1
+        } else if position < field.people {
+          // A word that many translations share is no more important for that.
+          count.otherName = 1
         } else if position < field.synopsis {
           count.people += 1
         } else {
@@ -145,7 +155,7 @@ private struct SegmentBuilder {
       }
       let impact = Ranking.impact(count, in: lengths[Int(document)])
       let positions = places[start..<at].lazy.map { Int($0 & 0xFFFF) }
-      if count.title + count.people > 0 {
+      if count.title + count.otherName + count.people > 0 {
         if !isNamed { names.begin(word) }
         isNamed = true
         names.append(UInt16(document), impact: impact, positions: positions)

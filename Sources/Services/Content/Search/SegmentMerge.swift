@@ -20,6 +20,7 @@ public struct SegmentMerge: Sendable {
       numbers[source][document] = Int32(parts.ids.count)
       parts.ids.append(segment.ids[document])
       parts.titles.append(segment.titles[document])
+      parts.otherNames.append(document, of: segment.otherNames)
       parts.facts.append(segment.facts[document])
       parts.episodes.append(document, of: segment.episodes)
       genres.append(segment.genres.names(at: document))

@@ -7,6 +7,9 @@ struct Found {
   var reach: Reach
   /// The matching episode's number in the segment's `EpisodeNames`.
   var episode: Int?
+
+  /// Tells it from all others of one search.
+  var key: Int { segment << 16 | Int(document) }
 }
 
 /// The best of many: a heap with the worst of them on top. Equal ones stand in the order of their ids, so that pages

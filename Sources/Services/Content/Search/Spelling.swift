@@ -7,6 +7,11 @@ enum Spelling {
   static func maxEdits(_ count: Int) -> Int { count < 3 ? 0 : count < 8 ? 1 : 2 }
   static let leastCorrected = 4
 
+  /// As "trommel" is of "Blechtrommel".
+  static func isLastPart(_ part: [UInt8], of word: ArraySlice<UInt8>) -> Bool {
+    part.count >= 5 && word.count >= part.count + 3 && word.suffix(part.count).elementsEqual(part)
+  }
+
   /// The letters of a word as a set; digits share bits with some of them.
   static func letters(_ word: some Sequence<UInt8>) -> UInt32 {
     word.reduce(0) { $0 | 1 << UInt32($1 & 31) }
@@ -63,6 +68,10 @@ extension SearchSegment {
     work += letters.count / 4
     for index in near {
       let range = names.words.range(index)
+      if isPrefix, Spelling.isLastPart(word, of: names.words[index]) {
+        found.append(SimilarWord(index: index, edits: 2))
+        continue
+      }
       guard range.count >= max(Spelling.leastCorrected, word.count - edits),
         isPrefix || range.count <= word.count + edits
       else { continue }
@@ -77,16 +86,17 @@ extension TitleOrder {
   /// Shorter titles are alike by chance, and `EditDistance` takes no longer ones.
   private static let comparedBytes = 6...64
 
-  /// Documents whose whole title is `key` but for one letter, in no order.
+  /// Documents with a whole name that is `key` but for one letter, ascending.
   func documents(alike key: [UInt8], work: inout Int) -> [UInt16] {
     guard Self.comparedBytes.contains(key.count) else { return [] }
     let distance = EditDistance(key, isPrefix: false)
     let near = Spelling.near(Spelling.letters(key), mask: ~0, atMost: 2, among: letters)
     work += letters.count / 4
-    return near.filter { rank in
+    let ranks = near.filter { rank in
       guard abs(keys.length(rank) - key.count) <= 1 else { return false }
       return distance.measure(keys.bytes, keys.range(rank), max: 1) == 1
-    }.map { documents[$0] }
+    }
+    return Set(ranks.map { documents[$0] }).sorted()
   }
 }
 

@@ -36,7 +36,7 @@ struct TextTable: Equatable, Sendable {
 
   /// The first text that is not less than `text`.
   func lowerBound(_ text: [UInt8]) -> Int {
-    firstIndex(in: 0..<count) { compare($0, text) >= 0 }
+    (0..<count).first(inOrderWhere: { compare($0, text) >= 0 })
   }
 
   /// The texts that begin with `prefix`.
@@ -45,21 +45,12 @@ struct TextTable: Equatable, Sendable {
     // Few begin alike, so the end is looked for from the start, in growing steps.
     var step = 1
     while start + step < count, compare(start + step, prefix, isPrefix: true) == 0 { step *= 8 }
-    return start..<firstIndex(in: start..<min(count, start + step)) { compare($0, prefix, isPrefix: true) > 0 }
+    return start..<(start..<min(count, start + step)).first(inOrderWhere: { compare($0, prefix, isPrefix: true) > 0 })
   }
 
   func index(of text: [UInt8]) -> Int? {
     let index = lowerBound(text)
     return index < count && length(index) == text.count && compare(index, text) == 0 ? index : nil
-  }
-
-  private func firstIndex(in range: Range<Int>, where isBeyond: (Int) -> Bool) -> Int {
-    var (low, high) = (range.lowerBound, range.upperBound)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBeyond(middle) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 
   /// Negative, 0 or positive, as the text is less, equal or greater; one that begins with a prefix is equal to it.
@@ -70,6 +61,20 @@ struct TextTable: Equatable, Sendable {
       return Int(bytes[range.lowerBound + offset]) - Int(text[offset])
     }
     return isPrefix && range.count >= text.count ? 0 : range.count - text.count
+  }
+}
+
+extension Range<Int> {
+  /// A binary search. It returns the upper bound if none is beyond.
+  @inline(__always)
+  func first(inOrderWhere isBeyond: (Int) -> Bool) -> Int {
+    var low = lowerBound
+    var high = upperBound
+    while low < high {
+      let middle = (low + high) / 2
+      if isBeyond(middle) { high = middle } else { low = middle + 1 }
+    }
+    return low
   }
 }
 

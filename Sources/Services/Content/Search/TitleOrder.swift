@@ -1,22 +1,27 @@
 // Titles sorted by their folded words. Who types a title's beginning names a stretch of this order.
 
 struct TitleOrder: Sendable {
-  /// The folded titles, sorted.
+  /// The folded titles and other names, sorted.
   let keys: TextTable
   /// The document of each key.
   let documents: [UInt16]
   /// What each key is spelt with (`Spelling.letters`).
   let letters: [UInt32]
 
-  init(_ titles: TextTable) {
+  init(_ titles: TextTable, _ otherNames: OtherNames) {
     var folded = TextTable()
-    for index in 0..<titles.count { folded.append(Tokenizer.key(titles.string(index))) }
+    var owners: [UInt16] = []
+    for document in 0..<titles.count {
+      folded.append(Tokenizer.key(titles.string(document)))
+      for index in otherNames.range(of: document) { folded.append(Tokenizer.key(otherNames.texts.string(index))) }
+      owners += repeatElement(UInt16(document), count: folded.count - owners.count)
+    }
     var keys = TextTable()
     var documents: [UInt16] = []
-    documents.reserveCapacity(titles.count)
-    for document in folded.sortedOrder() {
-      documents.append(UInt16(document))
-      keys.append(folded[document])
+    documents.reserveCapacity(folded.count)
+    for index in folded.sortedOrder() {
+      documents.append(owners[index])
+      keys.append(folded[index])
     }
     keys.trim()
     self.keys = keys

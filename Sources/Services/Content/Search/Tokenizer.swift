@@ -6,7 +6,11 @@ import ICU
 
 /// Walks through the words of a text.
 struct Tokenizer {
-  private static let arabicArticle = Array("\u{627}\u{644}".utf8)
+  /// Alone, and joined with "and", "with", "so", "like" and "for".
+  private static let arabicArticles =
+    ["", "\u{648}", "\u{628}", "\u{641}", "\u{643}"].map {
+      Array("\($0)\u{627}\u{644}".utf8)
+    } + [Array("\u{644}\u{644}".utf8)]
 
   private let folded: FoldedText
   private let text: [UInt8]
@@ -48,8 +52,8 @@ struct Tokenizer {
   /// What else a name is called: "schindler" for "Schindler's", "hara" for "O'Hara", an Arabic word without its
   /// article.
   var shortName: ArraySlice<UInt8>? {
-    if word.count >= 2 * Self.arabicArticle.count, word[0] >= 0x80, word.starts(with: Self.arabicArticle) {
-      return word[Self.arabicArticle.count...]
+    if word[0] >= 0x80, let article = Self.arabicArticles.first(where: word.starts), word.count >= article.count + 4 {
+      return word[article.count...]
     }
     guard apostrophe > 0, apostrophe < word.count else { return nil }
     if word[apostrophe...].elementsEqual("s".utf8) { return word[..<apostrophe] }
