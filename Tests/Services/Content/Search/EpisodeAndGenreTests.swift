@@ -91,7 +91,7 @@ extension SearchResults {
       SearchDocument(id: "told", title: "C", synopsis: "No comedy.", genres: ["Science Fiction"], popularity: 1),
     ]
     let results = search(text, in: films) {
-      $0.genreTranslations = GenreTranslations(["Comedy": "Komödie", "Science Fiction": "Zukunft"])
+      $0.localWords = LocalWords(genres: ["Comedy": "Komödie", "Science Fiction": "Zukunft"])
     }
     #expect(results.ids == expected && results.facets?.total == expected.count && results.correction == nil)
   }

@@ -8,6 +8,8 @@ import Testing
 private let vocabulary = "ship boat storm harbor island captain whale night sea letter anchor lighthouse".split(
   separator: " "
 ).map(String.init)
+/// A genre in a query filters, so these are in no other field.
+private let genres = ["noir", "epic", "satire", "farce"]
 
 private func document(_ id: Int, _ random: inout SeededGenerator) -> SearchDocument {
   func text(_ count: Int) -> String {
@@ -15,7 +17,8 @@ private func document(_ id: Int, _ random: inout SeededGenerator) -> SearchDocum
   }
   return SearchDocument(
     id: "\(id)", title: text(1 + random.below(3)), people: (0..<random.below(3)).map { _ in text(2) },
-    synopsis: text(random.below(12)), genres: random.oneIn(3) ? [] : [text(1), text(1)], languages: [text(1)],
+    synopsis: text(random.below(12)), genres: random.oneIn(3) ? [] : (0..<2).map { _ in genres[random.below(4)] },
+    languages: [text(1)],
     year: 1900 + random.below(130), kind: random.oneIn(4) ? .series : .movie, maturity: UInt8(random.below(3)),
     popularity: Double(random.below(10)) / 10)
 }
@@ -61,6 +64,7 @@ private func words(_ document: SearchDocument) -> Set<String> {
       }
       if random.oneIn(5), let merge = index.beginMerge() { index.finish(merge, with: merge.run()) }
       var asked = (0..<1 + random.below(2)).map { _ in vocabulary[random.below(vocabulary.count)] }
+      if random.oneIn(3) { asked.append(genres[random.below(4)]) }
       // Few have the year, so common words are looked up for each of these.
       if random.oneIn(2) { asked.append("\(1900 + random.below(130))") }
       let query = SearchQuery(asked.joined(separator: " "), isComplete: true, limit: 1_000, countsFacets: true)
@@ -68,7 +72,9 @@ private func words(_ document: SearchDocument) -> Set<String> {
       let results = index.search(query)
       #expect(index.count == known.count, "seed \(seed)")
       guard !expected.isEmpty else { continue }
-      #expect(results.facets?.total == expected.count, "\(asked), seed \(seed)")
+      // Few results are followed by similar spellings, and by those of a description.
+      #expect(results.facets?.total == results.hits.count, "\(asked), seed \(seed)")
+      #expect(results.hits.count == expected.count || expected.count < 10, "\(asked), seed \(seed)")
       #expect(Set(results.hits.prefix(expected.count).map(\.id)) == expected, "\(asked), seed \(seed)")
     }
     let merged = SegmentMerge(sources: index.segments).run()

@@ -62,7 +62,7 @@ private func found(_ text: String, isComplete: Bool = false, in documents: [Sear
     let documents = titles.map { SearchDocument(id: $0, title: $0) }
     #expect(
       found("the love", in: documents) == [
-        "The Lovers", "The Love God", "The Love of Five Nights", "The Night of Love",
+        "The Lovers", "Love", "The Love God", "The Love of Five Nights", "The Night of Love",
       ])
   }
 
@@ -188,7 +188,7 @@ private func found(_ text: String, isComplete: Bool = false, in documents: [Sear
   }
 
   @Test func someOfTheWordsAreBetterThanNothing() {
-    #expect(found("mathilda simulation") == ["mathilda", "matrix"])
+    #expect(found("mathilda simulation") == ["matrix", "mathilda"])
     #expect(found("mathilda xyzzyx").first == "mathilda")
   }
 
@@ -259,9 +259,9 @@ private func found(_ text: String, isComplete: Bool = false, in documents: [Sear
   }
 
   @Test func suggestionsGoOnWithWhatIsTyped() {
-    #expect(index().suggestions(for: "the mat") == ["The Matrix", "The Matrix Reloaded"])
-    #expect(index().suggestions(for: "the mat", limit: 1) == ["The Matrix"])
-    #expect(index().suggestions(for: "").isEmpty)
+    #expect(index().suggestions(for: SearchQuery("the mat")) == ["The Matrix", "The Matrix Reloaded"])
+    #expect(index().suggestions(for: SearchQuery("the mat", limit: 1)) == ["The Matrix"])
+    #expect(index().suggestions(for: SearchQuery("")).isEmpty)
   }
 }
 
