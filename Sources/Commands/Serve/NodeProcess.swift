@@ -172,7 +172,8 @@ enum NodeProcess {
       sharedFiles: MountedFiles(loop: loop), keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log),
       backupStores: try backupStores(settings[BackupSettings.self], loop: loop, world: world, log: log),
       nodeFetch: CurlFetch(
-        loop: loop, threads: isRelaying ? 16 : 4, tls: internodeTLS, keepsConnections: isRelaying, names: world.wire))
+        loop: loop, threads: isRelaying ? 16 : 4, tls: internodeTLS, keepsConnections: isRelaying, names: world.wire),
+      searchModel: ModelFolder.source)
   }
 
   /// The steps of a start that read only the configuration and the files that it names, for `marquee config check`.

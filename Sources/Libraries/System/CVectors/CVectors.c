@@ -45,3 +45,20 @@ size_t cvectors_narrow(cvectors_candidate *candidates, size_t count, const int8_
   return narrow(candidates, count, vectors, rest_lengths, roundings, query, dimensions, query_scale, query_rest_length,
                 margin);
 }
+
+FOR_EACH_PROCESSOR static void multiply(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions,
+                                        int32_t *products) {
+  for (size_t index = 0; index < count; index += 1) {
+    const int8_t *integers = vectors + index * dimensions;
+    for (size_t at = 0; at < dimensions; at += 64) __builtin_prefetch(integers + lookahead * dimensions + at);
+    int32_t sum = 0;
+#pragma clang loop vectorize_width(32) interleave_count(1)
+    for (size_t at = 0; at < dimensions; at += 1) sum += integers[at] * query[at];
+    products[index] = sum;
+  }
+}
+
+void cvectors_products(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions,
+                       int32_t *products) {
+  multiply(vectors, count, query, dimensions, products);
+}

@@ -33,3 +33,6 @@ typedef struct {
 size_t cvectors_narrow(cvectors_candidate *candidates, size_t count, const int8_t *vectors, const float *rest_lengths,
                        const cvectors_rounding *roundings, const int16_t *query, size_t dimensions, double query_scale,
                        double query_rest_length, cvectors_margin margin);
+
+/// Writes the dot product of the query with each of the vectors, which lie one after another. No sum may overflow.
+void cvectors_products(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions, int32_t *products);
