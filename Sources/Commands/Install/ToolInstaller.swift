@@ -17,7 +17,6 @@ struct ToolInstaller {
   private let source: String?
   private let checksHashes: Bool
   private var parent: String { Files.folder(of: target) }
-  private var staging: String { "\(target).partial" }
 
   init(source: String?, isUnpinned: Bool) throws {
     if source == nil, isUnpinned { throw UsageFailure(message: "--unpinned needs --from DIR") }
@@ -25,10 +24,7 @@ struct ToolInstaller {
       throw CommandFailure(
         "the pinned tools are for x86-64 and arm64. Put builds for this machine into a folder, and use --from DIR.")
     }
-    guard let target = ToolLocator.installFolder else {
-      throw CommandFailure("there is no folder to install into. Set HOME or XDG_DATA_HOME.")
-    }
-    self.target = target
+    target = try Self.installFolder()
     self.source = source
     // Before arm64 had pins, --from took any build there without --unpinned.
     checksHashes = source == nil || (ToolPin.isTested && !isUnpinned)
@@ -42,7 +38,7 @@ struct ToolInstaller {
     if source == nil, ToolPin.all.allSatisfy(isInstalled) {
       Console.line("ffmpeg, ffprobe and packager are already installed in \(target)")
     } else {
-      try installOrExplain()
+      try Self.stage(for: target, megabytes: 600, install)
       Console.line("Installed ffmpeg, ffprobe and packager in \(target)")
       Console.line("Restart any running nodes to use them.")
     }
@@ -58,10 +54,34 @@ struct ToolInstaller {
     (try? Files.sha256("\(target)/\(pin.name)", maxBytes: Self.maxProgramBytes)) == pin.sha256
   }
 
-  private func installOrExplain() throws {
-    let full = CommandFailure("the disk of \(parent) is full. Free 600 MB there, and try again.")
+  static func installFolder() throws -> String {
+    guard let folder = ToolLocator.installFolder else {
+      throw CommandFailure("there is no folder to install into. Set HOME or XDG_DATA_HOME.")
+    }
+    return folder
+  }
+
+  /// Runs `work` with an empty folder beside the target, which is removed afterwards. One runs at a time.
+  static func stage(
+    for target: String, megabytes: Int, _ work: @escaping (_ staging: String, ToolDownload) async throws -> Void
+  ) throws {
+    let parent = Files.folder(of: target)
+    let staging = "\(target).partial"
+    let full = CommandFailure("the disk of \(parent) is full. Free \(megabytes) MB there, and try again.")
     do {
-      try ProgramRunner.with(install)
+      try ProgramRunner.with { runner in
+        // Nodes may run as another user than the one who installs.
+        umask(0o022)
+        try Files.makeFolders(parent)
+        let lock = try FileLock(parent)
+        defer { lock.release() }
+        // A killed run may have left it.
+        Files.removeFolder(staging)
+        defer { Files.removeFolder(staging) }
+        let download = ToolDownload(runner: runner, folder: "\(staging)/download")
+        try Files.makeFolders(download.folder)
+        try await work(staging, download)
+      }
     } catch is DiskFull {
       throw full
     } catch let failure as FileFailure {
@@ -70,18 +90,10 @@ struct ToolInstaller {
     }
   }
 
-  private func install(_ runner: ProgramRunner) async throws {
-    // Nodes may run as another user than the one who installs.
-    umask(0o022)
-    try Files.makeFolders(parent)
-    let lock = try FileLock(parent)
-    defer { lock.release() }
-    // A killed run may have left it.
-    Files.removeFolder(staging)
-    defer { Files.removeFolder(staging) }
+  private func install(in staging: String, _ download: ToolDownload) async throws {
+    let runner = download.runner
     let programs = "\(staging)/tools"
-    let download = ToolDownload(runner: runner, folder: "\(staging)/download")
-    for folder in [programs, download.folder] { try Files.makeFolders(folder) }
+    try Files.makeFolders(programs)
     for name in ToolPin.names {
       let pin = ToolPin.all.first { $0.name == name }
       var origin = "\(source ?? "")/\(name)"

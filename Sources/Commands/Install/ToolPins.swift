@@ -12,6 +12,8 @@ struct ToolPin {
   /// The program's path inside the wheel.
   var member: String
   var sha256: String
+  /// For a wheel that is built for one version of Python.
+  var pipOptions: [String] = []
 
   /// The same on every architecture.
   static let names = ["ffmpeg", "packager", "ffprobe"]
@@ -66,7 +68,7 @@ struct ToolPin {
       sha256: "fd2aca1456f0261cabef4514b6d97a70fa342003347f51b39c473dd364328089"),
   ]
 
-  private static var thisMachine: String {
+  static var thisMachine: String {
     #if arch(x86_64)
       "x86_64"
     #elseif arch(arm64)
