@@ -21,8 +21,9 @@ public struct Profile: AuthorizedProfile, Equatable {
   public let maturityLevel: String?
   /// Nil unless it has a PIN.
   public internal(set) var lockID: UUID?
-  /// BCP 47. This and the next four are read unless the route's lookup is `alone`.
+  /// Its own, or else its account's (BCP 47). Texts go by `WebRequest.language`.
   public internal(set) var language: String?
+  /// This and the next three are read from the lookup `withAccount` on.
   /// Good for what is offered; what is granted goes by a serial read.
   public internal(set) var plan = Plan.basic
   /// False if `plan` is only the default.
@@ -51,6 +52,9 @@ extension WebRequest {
       return profile
     }
   }
+
+  /// The language of the texts in an answer: the profile's, else the account's, else the client's first wish.
+  public var language: String? { (authorizedProfile as? Profile)?.language ?? head.languageWishes.first }
 }
 
 /// Loop-bound.
@@ -58,7 +62,10 @@ public final class ProfileReader: ProfileAuthorizer {
   /// Shorter than a deletion hides what is on its way (`Person.endMicroseconds`).
   private static let maxAge = Duration.seconds(300)
 
+  private static let maxLanguageAge = Duration.seconds(30)
+
   private let session: AvailableSession
+  private var accountLanguages = BoundedCache<UUID, (language: String?, until: Instant)>(capacity: 65_536)
   private var remembered = BoundedCache<UUID, (profile: Profile, by: Account, until: Instant)>(capacity: 65_536)
 
   public init(session: AvailableSession) { self.session = session }
@@ -70,27 +77,31 @@ public final class ProfileReader: ProfileAuthorizer {
     -> any AuthorizedProfile
   {
     guard lookup == .remembered else {
-      do { return try await read(id, of: account, lookup) } catch let failure as QueryFailure
+      do { return try await read(id, of: account, lookup, now: now) } catch let failure as QueryFailure
         where lookup == .withEpoch && failure.saysReplicasAreDown
       {
         // The epoch has other replicas than the account, and a home page can be made without it.
-        return try await read(id, of: account, .withAccount)
+        return try await read(id, of: account, .withAccount, now: now)
       }
     }
     if let known = remembered.get(id), known.by == account, now < known.until { return known.profile }
-    let profile = try await read(id, of: account, lookup)
+    let profile = try await read(id, of: account, lookup, now: now)
     remembered.set(id, (profile, account, now + Self.maxAge))
     return profile
   }
 
-  private func read(_ id: UUID, of account: Account, _ lookup: ProfileLookup) async throws -> Profile {
+  private func read(_ id: UUID, of account: Account, _ lookup: ProfileLookup, now: Instant) async throws -> Profile {
     let preferences = ProfileTable.preferences(of: id, userID: account.userID)
     let lock = ProfileTable.lockID(of: id, userID: account.userID)
-    let terms = lookup == .alone ? nil : UserTable.terms(of: account.userID)
+    let terms = lookup == .alone || lookup == .withLanguage ? nil : UserTable.terms(of: account.userID)
     let epoch = lookup == .withEpoch ? ProfileEpochs.epoch(of: id) : nil
     var reads = [preferences.statement, lock.statement]
     if let terms { reads.append(terms.statement) }
     if let epoch { reads.append(epoch.statement) }
+    let known = accountLanguages.get(account.userID).flatMap { now < $0.until ? $0 : nil }
+    let language =
+      known != nil || lookup == .alone || lookup == .remembered ? nil : AccountDetails.language(of: account.userID)
+    if let language { reads.append(language.statement) }
     let found = try await session.acting(for: .user(account.userID)).execute(reads)
     guard let row = try preferences.decode(found[0]) else {
       throw Problem(404, "no-profile", "This account has no such profile")
@@ -105,9 +116,12 @@ public final class ProfileReader: ProfileAuthorizer {
     }
     var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.maturityLevel)
     profile.lockID = lockID
+    guard lookup != .alone else { return profile }
+    let accountLanguage = try language.map { try $0.decode(found[reads.count - 1]) } ?? known?.language
+    if language != nil { accountLanguages.set(account.userID, (accountLanguage, now + Self.maxLanguageAge)) }
+    profile.language = try row.language ?? accountLanguage
     guard let terms else { return profile }
     let user = try terms.decode(found[2])
-    profile.language = try row.language
     profile.isCustomer = user != nil
     profile.plan = Plan(stored: try user?.subscription)
     profile.hasPlan = try user?.subscription != nil

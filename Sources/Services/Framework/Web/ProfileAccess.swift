@@ -7,11 +7,14 @@ import World
 public enum ProfileLookup: Sendable {
   /// That it is the account's, and what it may watch.
   case alone
-  /// Its language besides, and its account's plan and country.
+  /// Its language besides.
+  case withLanguage
+  /// Its account's plan and country besides those.
   case withAccount
   /// Its epoch besides those.
   case withEpoch
-  /// As `withAccount`, and it may be as old as a token gets: for what players report every few seconds.
+  /// As `withAccount` without the account's language, and it may be as old as a token gets:
+  /// for what players report every few seconds.
   case remembered
 }
 

@@ -35,7 +35,9 @@ struct SignUpRequest: APIObject {
     field("password", &password, "At least 8 characters.") { [email] in try $0.newPassword(of: email) }
     field("name", &name, "Name of the first profile.", presence: .defaulted)
     field("country", &country, "ISO 3166 country code, such as GB.") { try $0.country() }
-    field("language", &language, "The language of emails: a BCP 47 tag, such as de.") { try $0.languageTag() }
+    field("language", &language, "For emails, and for profiles without a language: a BCP 47 tag, such as de.") {
+      try $0.languageTag()
+    }
     field("accepted", &accepted, #"The versions of the legal pages that the viewer accepted, such as {"terms": 3}."#)
     device.list(&field)
   }

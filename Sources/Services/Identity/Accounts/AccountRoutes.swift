@@ -116,7 +116,8 @@ struct AccountRoutes {
       },
       Route(
         .put, "/api/v1/account/language", access: .account, operation: "setAccountLanguage",
-        summary: "Sets the language of the account's emails.", body: .request(LanguageChange.self),
+        summary: "Sets the language of the account's emails, and of its profiles that have none.",
+        body: .request(LanguageChange.self),
         answers: [(204, "The language was set.")]
       ) { request in
         let language = try LanguageChange(request: request.json).language

@@ -45,7 +45,7 @@ public final class AccountService: Service {
     let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(
       store: store, available: available, strong: strong, passwords: passwords, clock: clock, spawner: world.spawner,
-      services: services)
+      brand: brand, services: services)
     let throttle = EmailThrottle(available: available, addresses: addresses, clock: clock)
     queue = EmailQueue(available: available, world: world)
     let bounces = EmailBounces(strong: strong, clock: clock)

@@ -3,6 +3,7 @@
 
 import AccountRecords
 import Base
+import Branding
 import Sessions
 import Viewers
 import Web
@@ -53,6 +54,7 @@ struct KnownProfile: APIListItem {
   var id = UUID.blank
   var details = ProfileDetails()
   var lockID: UUID?
+  var menuLanguage: String?
   var isLocked: Bool { lockID != nil }
 
   mutating func list(_ field: inout APIFields) {
@@ -60,6 +62,9 @@ struct KnownProfile: APIListItem {
     details.list(&field)
     var isLocked = isLocked
     field("is_locked", &isLocked, "Whether the profile has a PIN.")
+    field(
+      "menu_language", &menuLanguage,
+      "The service's language that is nearest to the profile's, or else to the account's. Absent if neither has one.")
   }
 }
 
@@ -106,6 +111,7 @@ struct Profiles {
   let passwords: Passwords
   let clock: any Clock
   let spawner: Spawner
+  let brand: Brand
   let services: () -> [any Service]
 
   func all(of userID: UUID) async throws(QueryFailure) -> [KnownProfile] {
@@ -114,6 +120,20 @@ struct Profiles {
     return try rows.map { row throws(QueryFailure) in
       KnownProfile(id: try row.id, details: try ProfileDetails(row), lockID: locks[try row.id])
     }
+  }
+
+  private func listed(of userID: UUID) async throws -> [KnownProfile] {
+    var profiles = try await all(of: userID)
+    var fallback: String?
+    if profiles.contains(where: { $0.details.language == nil }) {
+      fallback = try await available.acting(for: .user(userID)).read(AccountDetails.language(of: userID))
+    }
+    for index in profiles.indices {
+      profiles[index].menuLanguage = (profiles[index].details.language ?? fallback).map {
+        brand.translator(for: $0).language
+      }
+    }
+    return profiles
   }
 
   /// Adds a profile as a client asks. A child does not get out of its own by it: only an adult adds one that may watch
@@ -197,7 +217,7 @@ struct Profiles {
       steps.append { try await service.forget(profile: id) }
       if let userID { steps.append { try await service.forget(profile: id, inAccount: userID) } }
     }
-    _ = try await spawner.map(steps, atOnce: steps.count) { try await $0() }
+    _ = try await spawner.map(steps, atOnce: PersonalData.maxServicesAtOnce) { try await $0() }
   }
 
   var routes: [Route] {
@@ -206,7 +226,7 @@ struct Profiles {
         .get, "/api/v1/profiles", access: .user, operation: "profiles", summary: "Lists the account's profiles.",
         answers: [(200, "The profiles."), (503, "No replica responded.")], result: .response(APIList<KnownProfile>.self)
       ) { request in
-        let profiles = try await OutagePolicy.acceptingOneReplica { try await all(of: request.account.userID) }
+        let profiles = try await OutagePolicy.acceptingOneReplica { try await listed(of: request.account.userID) }
         if profiles.value.isEmpty, !profiles.hadQuorum {
           throw Problem(
             503, "unavailable", "Too few replicas", "This account has not reached the last one. Retry shortly.",

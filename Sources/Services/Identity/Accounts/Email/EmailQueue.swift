@@ -4,6 +4,7 @@
 import AccountRecords
 import Base
 import Sessions
+import Viewers
 import Web
 import World
 

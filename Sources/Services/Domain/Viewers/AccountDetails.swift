@@ -39,6 +39,12 @@ public struct AccountDetails {
     }
   }
 
+  public static func language(of userID: UUID) -> TableRead<String?> {
+    TableRead("SELECT language FROM marquee.account_details WHERE user_id = ?", [.uuid(userID)]) {
+      rows throws(QueryFailure) in try rows.first?.optional("language")
+    }
+  }
+
   /// Leaves what is nil as it is.
   public static func update(
     _ userID: UUID, language: String? = nil, accepted: [String: Int64]? = nil, invitedMilliseconds: Int64? = nil
