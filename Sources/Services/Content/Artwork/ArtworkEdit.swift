@@ -6,6 +6,7 @@ import Titles
 struct ArtworkEdit {
   let videoID: String
   let kind: ArtworkKind
+  var language: String?
   /// In the order of `kind.variants`; empty for a removal.
   var images: [[UInt8]] = []
 }
@@ -16,7 +17,7 @@ extension ArtworkEdit: JournaledEdit {
   var bytes: [UInt8] {
     var writer = ByteWriter()
     writer.lengthPrefixed(videoID)
-    writer.lengthPrefixed(kind.rawValue)
+    writer.lengthPrefixed(kind.rawValue + (language.map { " " + $0 } ?? ""))
     for image in images { writer.lengthPrefixed(image) }
     return writer.take()
   }
@@ -24,8 +25,9 @@ extension ArtworkEdit: JournaledEdit {
   init(bytes: [UInt8]) throws {
     self = try bytes.withReader { reader in
       let videoID = try reader.lengthPrefixedString()
-      guard let kind = ArtworkKind(rawValue: try reader.lengthPrefixedString()) else { throw ArtworkFailure.noKind }
-      var edit = ArtworkEdit(videoID: videoID, kind: kind)
+      let words = try reader.lengthPrefixedString().split(separator: " ").map(String.init)
+      guard let kind = words.first.flatMap(ArtworkKind.init) else { throw ArtworkFailure.noKind }
+      var edit = ArtworkEdit(videoID: videoID, kind: kind, language: words.dropFirst().first)
       while !reader.isAtEnd { edit.images.append(try reader.lengthPrefixed()) }
       return edit
     }

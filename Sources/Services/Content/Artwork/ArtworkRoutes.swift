@@ -20,10 +20,14 @@ private enum ImageCaching: String {
 
 extension ArtworkService: Service {
   private static let editorsPath = "/api/v1/catalog/{video_id}/artwork/{kind}"
+  private static let maxLanguages = 64
+  private static let language = RouteField(
+    "language", .string, isRequired: false, "The image for viewers of this language, such as de.")
   private static let query = [
+    language,
     RouteField(
       "width", .integer, isRequired: false,
-      "Width in pixels (default: \(Variant.defaultWidth)), rounded up to a stored size. Images are never upscaled.")
+      "Width in pixels (default: \(Variant.defaultWidth)), rounded up to a stored size. Images are never upscaled."),
   ]
   private static let image = RouteBody.file(["image/jpeg", "image/webp", "image/svg+xml"])
   private static let answers = [
@@ -33,7 +37,7 @@ extension ArtworkService: Service {
 
   public static let putArtwork = Operation<NoContent, NoContent>(
     .put, editorsPath, access: .content, name: "putArtwork",
-    summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).",
+    summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).", query: [language],
     answers: [
       (204, "The image is stored in all sizes."), (404, "No such title or kind."),
       (412, "If-None-Match is *, and an image has already been uploaded."), (413, "The file is larger than 20 MiB."),
@@ -78,9 +82,11 @@ extension ArtworkService: Service {
       Route(
         .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
         summary: "Removes an uploaded image. A video frame or a generated poster replaces it, if there is one.",
+        query: [Self.language],
         answers: [(204, "The image was removed."), (404, "No such kind of artwork.")]
       ) { request in
-        let removal = ArtworkEdit(videoID: request.videoID, kind: try request.kind)
+        let removal = ArtworkEdit(
+          videoID: request.videoID, kind: try request.kind, language: try self.editedLanguage(request))
         try await self.journal.perform { removal }
         return WebResponse(204)
       },
@@ -89,12 +95,17 @@ extension ArtworkService: Service {
 
   private func upload(_ request: WebRequest) async throws {
     let (id, kind) = (request.videoID, try request.kind)
+    let language = try editedLanguage(request)
+    if let language, try await store.languages(of: id).union([language]).count > Self.maxLanguages {
+      throw request.query["language"].refused("A title has images in at most \(Self.maxLanguages) languages.")
+    }
     try await converter.admit(or: Problem.busy("Other images are being resized.")) {
       let image = try await request.body.collect(maxBytes: StillImage.maxUploadBytes)
       guard try await store.hasTitle(id) || shelf.series(of: id) != nil else { throw ArtworkFailure.noTitle }
       // Also before the resizing, which a library import would otherwise pay for each image on each run.
       try await checkPrecondition(of: request, in: store)
-      let edit = ArtworkEdit(videoID: id, kind: kind, images: try await resized(image, kind, from: .editor))
+      let edit = ArtworkEdit(
+        videoID: id, kind: kind, language: language, images: try await resized(image, kind, from: .editor))
       try await journal.perform {
         try await checkPrecondition(of: request, in: store.atQuorum)
         return edit
@@ -102,28 +113,39 @@ extension ArtworkService: Service {
     }
   }
 
+  private func editedLanguage(_ request: WebRequest) throws -> String? {
+    guard let tag = try request.query.optional("language")?.text() else { return nil }
+    guard shelf.imageStamps.isEnabled() else {
+      throw Problem(409, "feature-level", "Artwork by language needs feature level 6", "Finish the upgrade first.")
+    }
+    return try LanguageTag.canonical(tag)
+  }
+
   private func checkPrecondition(of request: WebRequest, in store: ArtworkStore) async throws {
     // Variants have tags, the upload has none: only * matches it.
-    let tag = try await store.hasUpload(request.kind, of: request.videoID) ? "" : nil
+    let tag = try await store.hasUpload(request.kind, in: editedLanguage(request), of: request.videoID) ? "" : nil
     guard Precondition(request.head, tag: tag) == .holds else { throw Problem.preconditionFailed }
   }
 
   private func show(_ kind: ArtworkKind, _ request: WebRequest) async throws -> WebResponse {
     let id = request.videoID
     let title = try await shownTitle(holding: id)
-    let variant = try request.variant(of: kind)
+    var variant = try request.variant(of: kind)
     let version = request.parameters["version"]
+    let language = try version.flatMap(TitleImages.language) ?? request.query.optional("language")?.text()
+    let images = shelf.images(of: id, in: language)
+    if shelf.imageStamps.stamp(of: kind, id: id, in: images.language) != 0 { variant.language = images.language }
     // Another node may have named an image that this one has not heard of yet.
-    let mustRead = version != nil && version != shelf.images(of: id).version
+    let mustRead = version != nil && version != images.version
     var found: ImageBytes?
-    for id in shelf.picturedIDs(of: id) where found == nil {
+    for id in shelf.picturedIDs(of: id) where found == nil && !(kind == .logo && images.hidesLogo) {
       found = try await cache.stored(variant, of: id, mustRead: mustRead)
     }
-    if found == nil, kind == .poster { found = cache.generatedPoster(of: id, showing: title) }
+    if found == nil, kind == .poster { found = cache.generatedPoster(of: id, showing: title, in: images.language) }
 
     var caching = ImageCaching.brief
     if let version {
-      let current = shelf.images(of: id)
+      let current = shelf.images(of: id, in: language)
       let isNamed = version == current.version && (found?.source ?? 0) == current.source(of: kind)
       caching = isNamed ? .immutable : .revalidated
     }
@@ -136,7 +158,8 @@ extension ArtworkService: Service {
 
   /// Always from the store, and never into the cache.
   private func preview(_ request: WebRequest) async throws -> WebResponse {
-    let variant = try request.variant(of: request.kind)
+    var variant = try request.variant(of: request.kind)
+    variant.language = try editedLanguage(request)
     for id in shelf.picturedIDs(of: request.videoID) {
       if let found = try await store.own(variant, of: id) { return try request.answer(found.image, caching: .preview) }
     }

@@ -52,7 +52,7 @@ public final class ArtworkService {
     store = ArtworkStore(session: session, stamps: shelf.imageStamps)
     cache = ImageCache(store: store, shelf: shelf, world: world)
     journal = EditJournal("artwork", session: session, world: world) { [store, cache] edit, timestamp in
-      defer { cache.forget(edit.kind, of: edit.videoID) }
+      defer { cache.forget(edit.kind, in: edit.language, of: edit.videoID) }
       try await store.atQuorum.apply(edit, at: timestamp)
     }
     self.shelf = shelf

@@ -46,19 +46,21 @@ struct ArtworkStore {
   }
 
   /// Records an image that an earlier release or plain CQL has written. A later write or removal still wins.
-  func repairStamp(of found: StoredImage, _ kind: ArtworkKind, id: String) async throws(QueryFailure) {
+  func repairStamp(of found: StoredImage, _ variant: Variant, id: String) async throws(QueryFailure) {
     let stamp = found.image.source
-    guard try await session.read(ImageStampRow.read(id)).stamp(of: kind, from: found.origin) < stamp else { return }
-    try await record(stamp, of: kind, from: found.origin, id: id, at: stamp)
+    let row = try await session.read(ImageStampRow.read(id))
+    guard row.stamp(of: variant.kind, from: found.origin, in: variant.language) < stamp else { return }
+    try await record(stamp, of: variant.kind, from: found.origin, in: variant.language, id: id, at: stamp)
   }
 
   /// After the images, so that a node that has the new stamp finds them.
   private func record(
-    _ stamp: Int64, of kind: ArtworkKind, from origin: ArtworkOrigin, id: String, at timestamp: Int64
+    _ stamp: Int64, of kind: ArtworkKind, from origin: ArtworkOrigin, in language: String?, id: String,
+    at timestamp: Int64
   ) async throws(QueryFailure) {
     guard stamps.isEnabled() else { return }
     _ = try await session.execute(
-      ImageStampRow.set(stamp, of: kind, from: origin, id: id), timestampMicroseconds: timestamp)
+      ImageStampRow.set(stamp, of: kind, from: origin, in: language, id: id), timestampMicroseconds: timestamp)
   }
 
   /// Reads the smallest variant. Nil after a second without an answer.
@@ -76,42 +78,51 @@ struct ArtworkStore {
   }
 
   /// An upload that broke off between its variants does not count.
-  func hasUpload(_ kind: ArtworkKind, of id: String) async throws(QueryFailure) -> Bool {
-    try await session.execute(statements("SELECT tag FROM \(Self.editorsRow)", kind, id)).allSatisfy { !$0.isEmpty }
+  func hasUpload(_ kind: ArtworkKind, in language: String?, of id: String) async throws(QueryFailure) -> Bool {
+    let reads = statements("SELECT tag FROM \(Self.editorsRow)", kind, language, id)
+    return try await session.execute(reads).allSatisfy { !$0.isEmpty }
+  }
+
+  func languages(of id: String) async throws(QueryFailure) -> Set<String> {
+    try await session.read(ImageStampRow.read(id)).languages
   }
 
   func apply(_ edit: ArtworkEdit, at timestamp: Int64) async throws {
     guard edit.images.isEmpty else {
-      return try await put(edit.images, edit.kind, of: edit.videoID, from: .editor, at: timestamp)
+      return try await put(edit.images, edit.kind, in: edit.language, of: edit.videoID, from: .editor, at: timestamp)
     }
     _ = try await session.execute(
-      statements("DELETE FROM \(Self.editorsRow)", edit.kind, edit.videoID), timestampMicroseconds: timestamp)
-    try await record(0, of: edit.kind, from: .editor, id: edit.videoID, at: timestamp)
+      statements("DELETE FROM \(Self.editorsRow)", edit.kind, edit.language, edit.videoID),
+      timestampMicroseconds: timestamp)
+    try await record(0, of: edit.kind, from: .editor, in: edit.language, id: edit.videoID, at: timestamp)
   }
 
   func removeAll(of id: String) async throws(QueryFailure) {
     let text = "DELETE FROM marquee.artwork WHERE video_id = ? AND variant = ?"
-    _ = try await session.execute(
-      ArtworkKind.allCases.flatMap { statements(text, $0, id) } + [ImageStampRow.delete(id)])
+    for language in [nil] + (try await languages(of: id).sorted()) {
+      _ = try await session.execute(ArtworkKind.allCases.flatMap { statements(text, $0, language, id) })
+    }
+    try await session.write(ImageStampRow.delete(id))
   }
 
-  private func statements(_ text: String, _ kind: ArtworkKind, _ id: String) -> [SimpleStatement] {
-    kind.variants.map { SimpleStatement(text, [.text(id), .text($0.name)]) }
+  private func statements(_ text: String, _ kind: ArtworkKind, _ language: String?, _ id: String) -> [SimpleStatement] {
+    kind.variants(in: language).map { SimpleStatement(text, [.text(id), .text($0.name)]) }
   }
 
   /// All have one timestamp: of two uploads at once the same wins in every size.
   /// - Parameter images: in the order of `kind.variants`.
   func put(
-    _ images: [[UInt8]], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin, at timestamp: Int64? = nil
+    _ images: [[UInt8]], _ kind: ArtworkKind, in language: String? = nil, of id: String, from origin: ArtworkOrigin,
+    at timestamp: Int64? = nil
   ) async throws {
     let timestamp = timestamp ?? session.nextTimestamp()
     _ = try await session.execute(
-      zip(kind.variants, images).map { variant, image in
+      zip(kind.variants(in: language), images).map { variant, image in
         SimpleStatement(
           "INSERT INTO marquee.artwork (video_id, variant, origin, tag, image) VALUES (?, ?, ?, ?, ?)",
           [.text(id), .text(variant.name), .text(origin.rawValue), .text(ImageBytes.tag(of: image)), .blob(image)])
       }, timestampMicroseconds: timestamp)
-    try await record(timestamp, of: kind, from: origin, id: id, at: timestamp)
+    try await record(timestamp, of: kind, from: origin, in: language, id: id, at: timestamp)
   }
 }
 

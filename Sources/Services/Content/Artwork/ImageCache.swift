@@ -17,6 +17,8 @@ final class ImageCache {
     let id: String
     /// Nil for the generated poster.
     let variant: Variant?
+    /// The generated poster's.
+    var language: String?
   }
 
   private struct Entry {
@@ -46,7 +48,7 @@ final class ImageCache {
   /// - Parameter mustRead: whether to pass over a copy.
   func stored(_ variant: Variant, of id: String, mustRead: Bool) async throws -> ImageBytes? {
     let key = Key(id: id, variant: variant)
-    let stamp = shelf.imageStamps.stamp(of: variant.kind, id: id)
+    let stamp = shelf.imageStamps.stamp(of: variant.kind, id: id, in: variant.language)
     if !mustRead, let known = entries.get(key), known.stamp == stamp, clock.now < known.expiresAt { return known.image }
     return try await loads.read(for: key) { [self] in
       let began = clock.now
@@ -56,14 +58,15 @@ final class ImageCache {
       let age = isConfirmed ? Self.maxAge : Self.maxUnconfirmedAge
       keep(Entry(image: found?.image, stamp: stamp, expiresAt: began + age), as: key)
       // If this fails, the next read tries again.
-      if isFollowed, !isConfirmed, let found { try? await store.repairStamp(of: found, variant.kind, id: id) }
+      if isFollowed, !isConfirmed, let found { try? await store.repairStamp(of: found, variant, id: id) }
       return found?.image
     }
   }
 
   /// - Parameter title: the one with this ID, or an episode's series.
-  func generatedPoster(of id: String, showing title: Title) -> ImageBytes {
-    let key = Key(id: id, variant: nil)
+  func generatedPoster(of id: String, showing whole: Title, in language: String? = nil) -> ImageBytes {
+    let key = Key(id: id, variant: nil, language: language)
+    let title = whole.translated(into: language)
     let digest = title.posterDigest
     if let known = entries.get(key)?.image, known.source == digest { return known }
     let svg = Array(Poster(title: title.title, year: title.year, genres: title.genres, id: id).svg.utf8)
@@ -73,8 +76,8 @@ final class ImageCache {
   }
 
   /// After a write through this node, which need not wait for the new stamp.
-  func forget(_ kind: ArtworkKind, of id: String) {
-    for variant in kind.variants { _ = entries.remove(Key(id: id, variant: variant)) }
+  func forget(_ kind: ArtworkKind, in language: String? = nil, of id: String) {
+    for variant in kind.variants(in: language) { _ = entries.remove(Key(id: id, variant: variant)) }
   }
 
   private func keep(_ entry: Entry, as key: Key) {

@@ -7,8 +7,12 @@ extension ArtworkKind {
   /// Pixels, the smallest first.
   var widths: [Int] { self == .backdrop ? [320, 640, 1280, 1920] : [160, 320, 640, 960] }
 
-  var variants: [Variant] {
-    widths.flatMap { width in ImageFormat.allCases.map { Variant(kind: self, width: width, format: $0) } }
+  var variants: [Variant] { variants(in: nil) }
+
+  func variants(in language: String?) -> [Variant] {
+    widths.flatMap { width in
+      ImageFormat.allCases.map { Variant(kind: self, width: width, format: $0, language: language) }
+    }
   }
 }
 
@@ -35,9 +39,11 @@ struct Variant: Hashable, Sendable {
   /// Pixels at most: a picture is never enlarged.
   var width: Int
   var format: ImageFormat
+  /// Nil for the title's usual image.
+  var language: String?
 
-  /// Such as `poster-320.webp`; it is a part of its row's key.
-  var name: String { "\(kind.rawValue)-\(width).\(format.rawValue)" }
+  /// Such as `poster-320.webp` or `de/logo-320.webp`; it is a part of its row's key.
+  var name: String { (language.map { $0 + "/" } ?? "") + "\(kind.rawValue)-\(width).\(format.rawValue)" }
 }
 
 extension Variant {

@@ -75,10 +75,12 @@ final class ArtworkBed {
   }
 
   /// As another node would. Each image is its origin, its variant and `suffix`.
-  func put(_ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin, suffix: String = "") throws {
+  func put(
+    _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin, suffix: String = "", in language: String? = nil
+  ) throws {
     loop.pass(.milliseconds(1))
-    let images = kind.variants.map { Array("\(origin) \($0.name)\(suffix)".utf8) }
-    try loop.run { try await self.service.store.put(images, kind, of: id, from: origin) }
+    let images = kind.variants(in: language).map { Array("\(origin) \($0.name)\(suffix)".utf8) }
+    try loop.run { try await self.service.store.put(images, kind, in: language, of: id, from: origin) }
     loop.pass(.milliseconds(1))
   }
 
