@@ -181,6 +181,24 @@ CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT
 -- the last such sweep began.
 CREATE TABLE IF NOT EXISTS catalog_digest (id INT PRIMARY KEY, digest BIGINT, began_at TIMESTAMP);
 
+-- For search by meaning: a byte for each dimension of each sentence of a synopsis. model and synopsis are the hashes of
+-- what they were made by and from.
+CREATE TABLE IF NOT EXISTS plot_vectors (video_id TEXT, model TEXT, synopsis BIGINT, vectors BLOB, PRIMARY KEY
+  ((video_id), model));
+
+-- The nodes that have had a model for search by meaning within the last minute.
+CREATE TABLE IF NOT EXISTS model_hosts (scope TEXT, host_id UUID, model TEXT, PRIMARY KEY ((scope), host_id)) WITH
+  default_time_to_live = 60;
+
+-- By a keyed hash of a query that found nothing: six bits of a hash of each account that made it, or only -1 once it is
+-- listed in missed_searches.
+CREATE TABLE IF NOT EXISTS missed_search_hashes (query BLOB, account INT, is_made BOOLEAN, PRIMARY KEY ((query),
+  account)) WITH default_time_to_live = 2592000;
+
+-- How often each node was asked a query that three accounts have made in vain. day is since 1970.
+CREATE TABLE IF NOT EXISTS missed_searches (day INT, query TEXT, host_id UUID, searches INT, PRIMARY KEY ((day),
+  query, host_id));
+
 -- The names and licensors of purged titles as JSON, for the viewing reports, for 500 days.
 CREATE TABLE IF NOT EXISTS deleted_titles (video_id TEXT PRIMARY KEY, series_id TEXT, title TEXT) WITH
   default_time_to_live = 43200000;
@@ -190,8 +208,8 @@ CREATE TABLE IF NOT EXISTS deleted_titles (video_id TEXT PRIMARY KEY, series_id 
 CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY
   ((video_id, variant), origin));
 
--- The write times of a title's rows in artwork, in microseconds, by kind and origin (such as poster editor). 0 marks a
--- removed image. The versions in image URLs are made of them.
+-- The write times of a title's rows in artwork, in microseconds, by kind, origin and any language (such as logo editor
+-- de). 0 marks a removed image. The versions in image URLs are made of them.
 CREATE TABLE IF NOT EXISTS artwork_stamps (video_id TEXT PRIMARY KEY, written_at MAP<TEXT, BIGINT>);
 
 -- The edges that check in with a node (name is its host ID), and with any node (name is 'fleet'). part is version, ids,

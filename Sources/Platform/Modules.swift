@@ -23,6 +23,7 @@ import Journal
 import Launch
 import Licensing
 import Lists
+import Meaning
 import Media
 import MediaLibrary
 import MediaStore
@@ -68,6 +69,10 @@ struct Module {
       Module(OutageStartService.self) { $0.outageStarts },
       Module(EncodingService.self) { $0.encoding },
       Module(CatalogService.self) { $0.catalog },
+      Module(MeaningService.self) { $0.meaning },
+      Module(MissedSearches.self) {
+        MissedSearches($0.catalog, session: $0.session, secrets: $0.host.secrets, hostID: $0.host.hostID)
+      },
       Module(CatalogFileService.self) {
         CatalogFileService(world: $0.world, shelf: $0.shelf, work: $0.encodingOptions.paths.work)
       },
@@ -235,14 +240,18 @@ final class Assembly {
       session: session, shelf: shelf, world: world, brand: brand, version: catalogVersion,
       featureLevel: { [host] in host.featureLevel }, upheavals: { [host] in host.upheavals },
       sweepSharers: { [host] in host.isClockRight ? host.members.count : 1 },
-      nodeCount: { [host] in host.members.count })
+      nodeCount: { [host] in host.members.count }, meanings: meaning.likenesses)
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
       catalog?.touched(String(decoding: key, as: UTF8.self))
     }
     return catalog
   }()
 
-  fileprivate lazy var deletions = TitleDeletions(catalog) { [encoding, artwork] id in
+  fileprivate lazy var meaning = MeaningService(
+    source: outside.searchModel, session: session, shelf: shelf, hostID: host.hostID, world: world)
+
+  fileprivate lazy var deletions = TitleDeletions(catalog) { [encoding, artwork, meaning] id in
+    try await meaning.removeVectors(of: id)
     try await encoding.removeEncode(of: id)
     try await artwork.removeImages(of: id)
   }
@@ -386,7 +395,8 @@ final class Assembly {
   // MARK: Operations
 
   fileprivate var launch: LaunchService {
-    LaunchService(brand: brand, world: world, converter: converter) { [host, billing, backup, shelf] in
+    LaunchService(brand: brand, world: world, converter: converter, genres: catalog.genres) {
+      [host, billing, backup, shelf] in
       try await LaunchFacts(host: host, seller: billing?.seller, backups: backup, shelf: shelf)
     }
   }

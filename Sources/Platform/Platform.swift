@@ -4,6 +4,7 @@ import Backup
 import Delivery
 import Encoding
 import KeyServer
+import Meaning
 import Media
 import MediaStore
 import Web
@@ -22,6 +23,7 @@ public enum Platform {
     let keyServer: KeyServer?
     let backupStores: BackupStores
     let nodeFetch: any Fetch
+    let searchModel: ModelSource
 
     /// - Parameters:
     ///   - country: an IP address's (ISO 3166); nil if it is unknown.
@@ -35,8 +37,9 @@ public enum Platform {
       machine: Machine, tools: MediaTools, country: @escaping (_ address: String) -> String?,
       countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, sharedFiles: (any SharedFiles)?,
       keyServer: KeyServer?,
-      backupStores: BackupStores, nodeFetch: any Fetch
+      backupStores: BackupStores, nodeFetch: any Fetch, searchModel: ModelSource = .none
     ) {
+      self.searchModel = searchModel
       self.nodeFetch = nodeFetch
       self.machine = machine
       self.tools = tools

@@ -2,6 +2,7 @@
 
 import Base
 import CLI
+import Catalog
 import Connect
 import Events
 import Home
@@ -26,6 +27,12 @@ extension Command {
       TakeRates.report.command("the take rates", summary: "Shows how often home page rows and titles lead to a play.") {
         let report = try $0.send()
         return CommandResult(report.json, ViewingText.takeRates(report.value))
+      },
+      MissedSearches.list.command("the searches", summary: "Shows what viewers search for and do not find.") {
+        let all = try $0.send()
+        let rows = all.value.items.map { ["\($0.searches)", $0.query] }
+        return CommandResult(
+          all.json, TextTable.text(["searches", "query"], rows, orElse: "no search has failed for three accounts"))
       },
       Experiments.start.command(
         "the experiment", summary: "Starts a test of a home page row, of two layouts or of two rankers.",

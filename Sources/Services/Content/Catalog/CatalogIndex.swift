@@ -234,9 +234,14 @@ final class CatalogIndex {
   ///   one that is removed before this node reads the series was never on a card.
   func set(_ title: Title?, as id: String, linkedBefore: [Int] = []) async throws {
     let before = shelf[id]?.card?.digest
+    let translations = shelf[id]?.card?.title.translations ?? [:]
     let moved = shelf.set(title, as: id, keywords: Keywords.hashes(in: title?.synopsis ?? ""))
     for episode in moved where shelf[episode]?.card != nil { stale.insert(episode) }
     if shelf[id]?.card?.digest != before, let number = shelf.number(of: id) { digest.set(title, number: number) }
+    // An episode's names are indexed with its series.
+    if translations != shelf[id]?.card?.title.translations ?? [:], let series = shelf.series(of: id) {
+      stale.insert(series)
+    }
     search.set(shelf[id]?.isListed == true ? title : nil, as: id)
     let listed = Set(linkedBefore.isEmpty ? [] : title?.episodes.map(\.id) ?? [])
     let removed = linkedBefore.map { shelf.slots[$0].id }.filter { !listed.contains($0) }

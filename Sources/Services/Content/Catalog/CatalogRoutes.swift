@@ -67,11 +67,11 @@ extension CatalogService: Service {
       Route(
         .get, "/api/v1/titles", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "searchTitles",
-        summary: "Searches titles, people, genres, synopses and episode names. Without q, lists titles by popularity.",
+        summary: "Searches by name, person, genre, decade, episode or plot. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
         answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
         result: .response(SearchPage.self)
-      ) { request in WebResponse(tagged: try await self.search(request), for: request) },
+      ) { request in WebResponse(tagged: try await self.searches.page(for: request), for: request) },
       Route(
         .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "suggestions",
@@ -79,14 +79,14 @@ extension CatalogService: Service {
         query: [Profile.field, RouteField("q", .string)],
         answers: [(200, "Matching title names, without duplicates.")] + Profile.refusals,
         result: .response(Suggestions.self)
-      ) { request in WebResponse(Suggestions(suggestions: try await self.suggestions(request))) },
+      ) { request in WebResponse(Suggestions(suggestions: try await self.searches.suggestions(for: request))) },
       Route(
         .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, priority: .browsing,
         operation: "title",
         summary: "Returns a title's details, with the episodes that the profile may see and its progress in each.",
         query: [
           Profile.field,
-          RouteField("language", .string, isRequired: false, "For example de. Default: the profile's language."),
+          RouteField("language", .string, isRequired: false, "For example de. Default: the request's language."),
           RouteField(
             "fields", .array(of: .oneOf(TitlePage.fieldNames)), isRequired: false, "The fields to return."),
           RouteField(
@@ -108,12 +108,13 @@ extension CatalogService: Service {
   public func releasedTitle(holding id: String) async throws -> Title { try await facts.pictured(id) }
 
   private func page(_ request: WebRequest) async throws -> JSON {
-    let language = try request.query.optional("language")?.text() ?? request.profile.language
+    let language = try request.query.optional("language")?.text() ?? request.language
     let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(TitlePage.fieldNames) }
     let page = try await pages.page(
       for: TitlePageRequest(
         id: request.parameters["video_id"] ?? "", viewer: shelf.viewer(of: request), profileID: request.profile.id,
-        language: language, season: SeasonChoice(request.query.optional("season")), fields: wanted))
+        language: language, translator: brand.translator(for: language),
+        season: SeasonChoice(request.query.optional("season")), fields: wanted))
     return .object(page.apiMembers.filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 

@@ -29,7 +29,7 @@ final class CatalogTransaction {
   let nowMilliseconds: Int64
   /// Roughly how many rows it has read or changed in series, where one title can stand for thousands.
   private(set) var episodeCount = 0
-  private let store: CatalogStore
+  let store: CatalogStore
   private var stored: [String: StoredTitle] = [:]
   private var changes: [String: Change] = [:]
   private var sizes: [String: Int] = [:]

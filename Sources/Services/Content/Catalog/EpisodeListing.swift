@@ -43,6 +43,7 @@ struct EpisodeListing {
   let restrictions: Restrictions
   let viewer: Viewer
   let profileID: UUID
+  let language: String?
 
   /// Fills in the episodes of the page's title.
   /// - Parameter namedID: the series or the episode that the request names.
@@ -93,7 +94,7 @@ struct EpisodeListing {
         in: series, of: profileID, bookmark: bookmark, only: season == nil ? nil : shown.episodes.map(\.id))
     }
     page.playEpisodeID = ViewingOrder(of: series, shelf) { decide($0).refusal }.start(with: progress)?.id
-    page.episodes = shown.episodes.compactMap { listed($0, decide($0.id), progress[$0.id]) }
+    page.episodes = try await translated(shown.episodes).compactMap { listed($0, decide($0.id), progress[$0.id]) }
     page.title = series
     page.title.markers.removeAll { marker in
       marker.episodeID.map { id in decisions[id].map { !$0.isVisible } ?? (season != nil) } ?? false
@@ -101,6 +102,21 @@ struct EpisodeListing {
     guard let season else { return }
     page.season = season
     page.seasons = seasons(of: series, decision: decide)
+  }
+
+  /// The shelf has the translated names, and the store the synopses.
+  private func translated(_ episodes: [Title.Episode]) async throws -> [Title.Episode] {
+    let wanted = episodes.filter { shelf[$0.id]?.card?.title.translations[language: language] != nil }
+    guard !wanted.isEmpty else { return episodes }
+    let entries = try await facts.or([]) {
+      try await facts.lookup.store.shared.completing(wanted.map { Title($0) })
+    }
+    let synopses = Dictionary(entries.map { ($0.id, $0.translations[language: language]?.synopsis) }) { $1 }
+    return episodes.map { episode in
+      var translated = shelf.translated(episode, into: language)
+      if case let synopsis?? = synopses[episode.id] { translated.synopsis = synopsis }
+      return translated
+    }
   }
 
   private func decision(on episodeID: String) -> WatchDecision {
@@ -132,7 +148,8 @@ struct EpisodeListing {
     listed.positionMilliseconds = progress.resumeMilliseconds
     listed.isWatched = progress.isWatched
     listed.thumbnail =
-      slot?.card?.title.artwork["thumbnail"] ?? shelf.images(of: episode.id).url(of: .thumbnail)
+      slot?.card?.title.text(in: language).artwork["thumbnail"]
+      ?? shelf.images(of: episode.id, in: language).url(of: .thumbnail)
     return listed
   }
 }

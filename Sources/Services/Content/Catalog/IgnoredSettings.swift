@@ -7,7 +7,8 @@ import Web
 extension Title {
   /// Viewers are shown the series' values of these.
   private static let seriesFields = [
-    "type", "release_year", "genres", "cast", "directors", "trailer_id", "popularity", "markers", "translations",
+    "type", "release_year", "genres", "cast", "directors", "trailer_id", "popularity", "markers", "original_title",
+    "aliases",
   ]
 
   /// A stored value may stay, or be cleared.

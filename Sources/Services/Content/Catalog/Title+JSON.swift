@@ -10,6 +10,7 @@ extension PublicationState: APIValue {}
 extension Title: APIObject {
   public static let blank = Title(id: "", title: "")
   private static let maxNames = 100
+  private static let maxAliases = 64
   static let maxEpisodes = 2000
   fileprivate static let maxSynopsisBytes = 16_384
   /// The year 9999's end.
@@ -56,6 +57,7 @@ extension Title: APIObject {
   }
 
   private mutating func listCredits(_ field: inout APIFields) {
+    field("original_title", &originalTitle) { try $0.text(maxBytes: 512) }
     field("directors", &directors.unlessEmpty) { try $0.texts(max: Self.maxNames) }
     field("trailer_id", &trailerID, "The video_id of the trailer, which must be a draft title.") {
       try $0.identifier(maxBytes: Self.maxIDBytes)
@@ -74,12 +76,15 @@ extension Title: APIObject {
     field("ratings", &ratings, "Maturity ratings by country; they override maturity_rating.", presence: .defaulted) {
       try $0.textsByName()
     }
-    field("translations", &translations, "The title and synopsis, by language.", presence: .defaulted)
+    field("translations", &translations, "The title, synopsis and artwork, by language.", presence: .defaulted)
     field("licensor", &licensor, "Whom the reports credit with the title's viewing.")
     field("other_licensors", &otherLicensors.unlessEmpty, "The first that applies takes the place of licensor.")
     field("is_announced", &isAnnounced.unlessFalse, "For a scheduled episode: viewers see its name and date early.")
     field("episode_of", &seriesID, "An episode's series. It is hidden unless that lists it.") {
       try $0.identifier(maxBytes: Self.maxIDBytes)
+    }
+    field("aliases", &aliases.unlessEmpty, "Further names that search finds it by.") {
+      try $0.items(max: Self.maxAliases).map { try $0.text(maxBytes: 512) }
     }
   }
 
@@ -147,10 +152,26 @@ extension Title: APIObject {
       throw .badRequest("Use ISO 3166 country codes of two capital letters, such as DE.", pointer: "/ratings")
     }
     guard
-      artwork.values.allSatisfy({ !$0.contains(":") || ["https://", "http://", "/"].contains(where: $0.hasPrefix) })
+      (artwork.values + translations.values.flatMap(\.artwork.values)).allSatisfy({
+        !$0.contains(":") || ["https://", "http://", "/"].contains(where: $0.hasPrefix)
+      })
     else {
       throw .badRequest("An artwork URL must be a path or start with https:// or http://.", pointer: "/artwork")
     }
+  }
+}
+
+extension Title {
+  /// Whether it has a field that release 0.5.0 does not know, and for which that would hide the title.
+  var hasOtherNames: Bool {
+    originalTitle != nil || !aliases.isEmpty || translations.values.contains { !$0.artwork.isEmpty }
+  }
+}
+
+extension Dictionary {
+  fileprivate var unlessEmpty: Self? {
+    get { isEmpty ? nil : self }
+    set { self = newValue ?? [:] }
   }
 }
 
@@ -176,6 +197,7 @@ extension Title.Translation: APIObject {
   public mutating func list(_ field: inout APIFields) {
     field("title", &title) { try $0.text(maxBytes: 512) }
     field("synopsis", &synopsis) { try $0.prose(maxBytes: Title.maxSynopsisBytes) }
+    field("artwork", &artwork.unlessEmpty, "Image URLs by kind, in place of the title's.") { try $0.textsByName() }
   }
 }
 
@@ -241,6 +263,8 @@ extension Title {
     translations = known.translations
     ratings = known.ratings
     markers = known.markers
+    originalTitle = known.originalTitle
+    aliases = known.aliases
     directors = known.directors
     trailerID = known.trailerID
     licensor = known.licensor

@@ -1,6 +1,7 @@
 // A title's page for one profile, with the episodes that it may see and its progress in each.
 
 import Base
+import Branding
 import Sessions
 import Titles
 import Viewers
@@ -13,6 +14,7 @@ struct TitlePageRequest {
   var viewer: Viewer
   var profileID: UUID
   var language: String?
+  var translator: Translator
   var season: SeasonChoice
   /// Nil for all.
   var fields: [String]?
@@ -46,7 +48,7 @@ struct TitlePages {
     } else if wantsEpisodes || request.season != .all || title.episode(request.id) != nil {
       let listing = EpisodeListing(
         facts: facts, positions: positions, session: session, shelf: shelf, restrictions: restrictions, viewer: viewer,
-        profileID: request.profileID)
+        profileID: request.profileID, language: request.language)
       try await listing.fill(&page, with: request.season, namedID: request.id)
     }
     let playedID = title.episodes.isEmpty ? title.id : page.playEpisodeID
@@ -59,10 +61,14 @@ struct TitlePages {
       page.thumb = found.mark.thumb
     }
 
-    let text = title.text(in: request.language)
-    page.title.title = text.title
-    page.title.synopsis = text.synopsis
-    page.title.artwork["poster"] = shelf.posterURL(of: title)
+    page.title = page.title.translated(into: request.language)
+    page.title.artwork["poster"] = shelf.posterURL(of: title, in: request.language)
+    let images = shelf.images(of: title.id, in: request.language)
+    for kind in ArtworkKind.allCases where page.title.artwork[kind.rawValue] == nil && images.source(of: kind) ?? 0 != 0
+    {
+      page.title.artwork[kind.rawValue] = images.url(of: kind)
+    }
+    page.localGenres = title.genres.map(request.translator.genre)
     page.title.rating = title.ratings[viewer.region] ?? title.rating
     return page
   }

@@ -54,7 +54,7 @@ extension Title {
     let cleared = Set(named.filter { $0.value == .null }.map(\.key)).subtracting(["video_id", "state"])
     var result = cleared.isEmpty ? self : Title(response: .object(apiMembers.filter { !cleared.contains($0.key) }))
     var changes = named.map { member in
-      JSON.Member(member.key, merged(member, mergesEpisodes: mergesEpisodes))
+      JSON.Member(member.key, merged(member, name: patch["title"] ?? .string(title), mergesEpisodes: mergesEpisodes))
     }
     let keepsName = patch["title"] == nil
     if keepsName { changes.append(JSON.Member("title", "x")) }
@@ -63,14 +63,24 @@ extension Title {
     return result
   }
 
-  private func merged(_ change: JSON.Member, mergesEpisodes: Bool) -> JSON {
+  private func merged(_ change: JSON.Member, name: JSON, mergesEpisodes: Bool) -> JSON {
     switch change.key {
     case "artwork": return artwork.apiJSON.applying(patch: change.value)
     case "ratings": return ratings.apiJSON.applying(patch: change.value)
-    case "translations": return translations.apiJSON.applying(patch: change.value)
+    case "translations": return Self.naming(translations.apiJSON.applying(patch: change.value), name)
     case "episodes" where mergesEpisodes: return change.value.array.map { .array(completing($0)) } ?? change.value
     default: return change.value
     }
+  }
+
+  /// Many films keep their name in another language, so a translation that has none gets the title's own.
+  private static func naming(_ translations: JSON, _ name: JSON) -> JSON {
+    guard let languages = translations.members else { return translations }
+    return .object(
+      languages.map { one in
+        let lacksName = one.value.members?.isEmpty == false && one.value["title"] == nil
+        return lacksName ? JSON.Member(one.key, one.value.setting([JSON.Member("title", name)])) : one
+      })
   }
 
   /// Adds to each episode that it lists already the fields that the given one lacks.

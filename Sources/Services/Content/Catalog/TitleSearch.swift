@@ -15,6 +15,8 @@ final class TitleSearch {
   private static let smallEntries = 32
 
   let index = SearchIndex()
+  /// Counts the changes of its titles.
+  private(set) var version = 0
   private let shelf: Shelf
   private let world: World
   /// What each title was when it was set, in short.
@@ -33,10 +35,19 @@ final class TitleSearch {
 
   /// - Parameter title: as the shelf has just been given it; nil where it is not to be found.
   func set(_ title: Title?, as id: String) {
-    let digest = title == nil ? nil : shelf[id]?.card?.digest ?? 0
+    let episodes = title?.episodes.flatMap(names) ?? []
+    let digest = title == nil ? nil : (shelf[id]?.card?.digest ?? 0) ^ episodes.map(\.title).hashValue
     guard digests[id] != digest else { return }
     digests[id] = digest
-    pending.updateValue(title.map { SearchDocument($0, popularity: popularity(of: $0), shelf) }, forKey: id)
+    pending.updateValue(
+      title.map { SearchDocument($0, popularity: popularity(of: $0), episodes: episodes, shelf) }, forKey: id)
+  }
+
+  /// One for each of its languages.
+  private func names(of episode: Title.Episode) -> [SearchDocument.Episode] {
+    guard let number = shelf.number(of: episode.id) else { return [] }
+    let translated = shelf.slots[number].card?.title.translations.values.map(\.title).sorted() ?? []
+    return ([episode.title] + translated).map { SearchDocument.Episode(id: episode.id, number: number, title: $0) }
   }
 
   /// An editor's figure, raised by the title's plays.
@@ -66,11 +77,14 @@ final class TitleSearch {
     let batch = ids.map { (id: $0, document: pending[$0] ?? nil) }
     let documents = batch.compactMap(\.document)
     index.remove(batch.filter { $0.document == nil }.map(\.id))
-    if documents.reduce(0, { $0 + 1 + $1.episodes.count }) <= Self.smallEntries {
+    if documents.reduce(0, { $0 + 1 + $1.episodes.count }) <= Self.smallEntries,
+      !documents.contains(where: \.needsLatinForms)
+    {
       index.add(documents)
     } else {
       index.add(try await world.workers.run { SearchSegment(documents) })
     }
+    version += 1
     for (id, document) in batch where pending[id] == .some(document) { pending.removeValue(forKey: id) }
   }
 
@@ -94,19 +108,17 @@ final class TitleSearch {
 }
 
 extension SearchDocument {
-  fileprivate init(_ title: Title, popularity: Double, _ shelf: Shelf) {
+  fileprivate init(_ title: Title, popularity: Double, episodes: [Episode], _ shelf: Shelf) {
     let mildest = title.ratings.reduce(Maturity(rating: title.rating)) { mildest, rating in
       min(mildest, Maturity(rating: rating.value, country: rating.key))
     }
     self.init(
       id: title.id, number: shelf.number(of: title.id) ?? 0, title: title.title,
-      // Its other names are found as people's are.
-      people: title.people + title.translations.values.map(\.title).sorted(), synopsis: title.synopsis ?? "",
-      genres: title.genres, languages: title.translations.keys.sorted(), year: Int(title.year ?? 0),
-      kind: title.isSeries ? .series : .movie, maturity: UInt8(mildest.rawValue),
-      popularity: popularity,
-      episodes: title.episodes.compactMap { episode in
-        shelf.number(of: episode.id).map { Episode(id: episode.id, number: $0, title: episode.title) }
-      })
+      people: title.people, synopsis: title.synopsis ?? "", genres: title.genres,
+      languages: title.translations.keys.sorted(), year: Int(title.year ?? 0), kind: title.isSeries ? .series : .movie,
+      maturity: UInt8(mildest.rawValue), popularity: popularity, episodes: episodes)
+    let translations = title.translations.sorted { $0.key < $1.key }.map(\.value)
+    otherNames = [title.originalTitle].compactMap(\.self) + title.aliases + translations.map(\.title)
+    translatedSynopses = translations.compactMap(\.synopsis)
   }
 }

@@ -1,11 +1,12 @@
 // The JSON of the viewers' catalogue routes.
 
+import Branding
 import Search
 import Titles
 import Web
 
 struct SearchPage: APIObject {
-  /// For speed, `CatalogService.search` writes these straight from the titles' cards.
+  /// For speed, `SearchRequests` writes these straight from the titles' cards.
   struct Hit: APIObject {
     static var blank: Self { Self() }
     var videoID = ""
@@ -20,11 +21,13 @@ struct SearchPage: APIObject {
 
     mutating func list(_ field: inout APIFields) {
       field("video_id", &videoID)
-      field("title", &title)
+      field("id", &videoID, "The same, as in other lists.")
+      field("title", &title, "In the request's language.")
       field("type", &type, kind: .oneOf(Title.types))
-      field("local_title", &localTitle, "The title in the profile's language, if it differs.")
+      field("local_title", &localTitle, "The same, if that is a translation.")
       field("release_year", &year)
       field("poster", &poster, "The poster's URL.")
+      field("artwork", &poster, "The same, as in other lists.")
       field("is_available", &isAvailable, "Whether the title can be played yet.")
       field("matched_episode", &matchedEpisode, "Set if the series was found by this episode's name.")
       field("highlights", &highlights, "The parts of the title that match the query, as UTF-8 byte offsets.")
@@ -78,10 +81,12 @@ struct Facets: APIObject {
   struct Count: APIObject {
     static var blank: Self { Self() }
     var name = ""
+    var localName: String?
     var count = 0
 
     mutating func list(_ field: inout APIFields) {
       field("name", &name)
+      field("local_name", &localName, "A genre's name in the request's language, if it differs.")
       field("count", &count)
     }
   }
@@ -101,10 +106,11 @@ struct Facets: APIObject {
 }
 
 extension Facets {
-  init(_ found: SearchFacets) {
+  init(_ found: SearchFacets, _ t: Translator) {
     func mostFrequentFirst(_ counts: [Count]) -> [Count] { counts.sorted { ($1.count, $0.name) < ($0.count, $1.name) } }
     total = found.total
-    genres = mostFrequentFirst(found.genres.map { Count(name: $0, count: $1) })
+    genres = mostFrequentFirst(
+      found.genres.map { Count(name: $0, localName: t.genre($0) == $0 ? nil : t.genre($0), count: $1) })
     decades = mostFrequentFirst(found.decades.filter { $0.key > 0 }.map { Count(name: "\($0)", count: $1) })
     types = mostFrequentFirst(found.kinds.map { Count(name: $0 == .series ? "series" : "movie", count: $1) })
   }
@@ -143,6 +149,7 @@ struct TitlePage: APIObject {
   static let fieldNames = fields.map(\.name)
   static var blank: Self { Self() }
   var title = Title.blank
+  var localGenres: [String] = []
   var episodes: [Episode] = []
   var season: Int64?
   var seasons: [Int64]?
@@ -157,6 +164,7 @@ struct TitlePage: APIObject {
     field("video_id", &title.id)
     field("title", &title.title, presence: .defaulted)
     title.listShown(&field)
+    field("local_genres", &localGenres, "The names of genres in the request's language.", presence: .defaulted)
     field("episodes", &episodes, presence: .defaulted)
     field("season_number", &season, "The season of `episodes`, if the request has `season`.")
     field(

@@ -15,6 +15,8 @@ public struct Title: Hashable, Sendable {
   public struct Translation: Hashable, Sendable {
     public var title: String
     public var synopsis: String?
+    /// As the title's.
+    public var artwork: [String: String] = [:]
 
     public init(title: String, synopsis: String?) {
       self.title = title
@@ -45,6 +47,9 @@ public struct Title: Hashable, Sendable {
 
   public var id: String
   public var title: String
+  public var originalTitle: String?
+  /// Further names that search finds it by.
+  public var aliases: [String] = []
   public var type = "movie"
   public var year: Int64?
   /// Where no territory has another.
@@ -118,17 +123,20 @@ public struct Title: Hashable, Sendable {
 
   /// In a language that it has, else as it is.
   public func text(in language: String?) -> Translation {
-    let found = language.flatMap { translations[$0] ?? generalTranslation(for: $0) }
-    return Translation(title: found?.title ?? title, synopsis: found?.synopsis ?? synopsis)
+    let found = translations[language: language]
+    var text = Translation(title: found?.title ?? title, synopsis: found?.synopsis ?? synopsis)
+    text.artwork = found?.artwork.merging(artwork) { own, _ in own } ?? artwork
+    return text
   }
 
-  private func generalTranslation(for language: String) -> Translation? {
-    guard !translations.isEmpty else { return nil }
-    let primary = String(language.prefix { $0 != "-" })
-    let related = translations.keys.filter { $0.hasPrefix(primary) }
-    guard related.contains(where: { $0 != primary }) else { return translations[primary] }
-    let tag = LanguageTag(language)
-    return translations[tag.closest(among: related.filter { LanguageTag($0).covers(tag) }) ?? primary]
+  /// With the name, the synopsis and the artwork's URLs of a language.
+  public func translated(into language: String?) -> Title {
+    let text = text(in: language)
+    var translated = self
+    translated.title = text.title
+    translated.synopsis = text.synopsis
+    translated.artwork = text.artwork
+    return translated
   }
 
   /// In the order in which a new viewer meets them: the specials of season 0 come last.

@@ -1,6 +1,7 @@
 // Lists are written straight into their answers, from bytes that each title has ready.
 
 import Base
+import Codec
 import Web
 
 /// An item of what `Shelf.write(videos:)` writes, with the fields that its list adds.
@@ -38,14 +39,17 @@ public final class TitleCard: Sendable {
   /// The whole title's hash in this process.
   public let digest: Int
   let posterDigest: Int64
+  /// Nil without a synopsis.
+  public let synopsisDigest: Int64?
   /// Its JSON up to the part of the poster's URL that can change: a home page has hundreds.
   private let opening: [UInt8]
-  private let hasTranslations: Bool
+  let hasTranslations: Bool
   private let hasPosterURL: Bool
 
   init(_ whole: Title, keywords: [UInt32]) {
     self.keywords = keywords
     digest = whole.hashValue
+    synopsisDigest = whole.synopsis.map(Self.digest)
     var title = whole
     title.synopsis = nil
     for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
@@ -56,12 +60,15 @@ public final class TitleCard: Sendable {
     hasTranslations = !title.translations.isEmpty
     hasPosterURL = title.artwork["poster"] != nil
     posterDigest = title.posterDigest
-    opening = Self.opening(title, name: title.title)
+    opening = Self.opening(title.id, title.text(in: nil))
   }
 
-  private static func opening(_ title: Title, name: String) -> [UInt8] {
-    let url = title.artwork["poster"] ?? TitleImages.folder(of: title.id)
-    let json = JSON.object(["id": .string(title.id), "title": .string(name), "artwork": .string(url)])
+  /// The same on every node.
+  public static func digest(ofSynopsis text: String) -> Int64 { Int64(bitPattern: XXH3.hash(Array(text.utf8))) }
+
+  private static func opening(_ id: String, _ text: Title.Translation) -> [UInt8] {
+    let url = text.artwork["poster"] ?? TitleImages.folder(of: id)
+    let json = JSON.object(["id": .string(id), "title": .string(text.title), "artwork": .string(url)])
     return Array(json.utf8.dropLast(#""}"#.utf8.count))
   }
 
@@ -69,9 +76,9 @@ public final class TitleCard: Sendable {
   fileprivate func write(
     to writer: inout ByteWriter, in language: String?, images: TitleImages, isAvailable: Bool, more: [JSON.Member]
   ) {
-    let isTranslated = language != nil && hasTranslations
-    writer.append(isTranslated ? Self.opening(title, name: title.text(in: language).title) : opening)
-    if !hasPosterURL { writer.append(utf8: images.posterName) }
+    let text = hasTranslations && title.translations[language: language] != nil ? title.text(in: language) : nil
+    writer.append(text.map { Self.opening(title.id, $0) } ?? opening)
+    if !hasPosterURL, text?.artwork["poster"] == nil { writer.append(utf8: images.posterName) }
     writer.append(title.isSeries ? #"","type":"series""# as StaticString : #"","type":"movie""#)
     writer.append(isAvailable ? #","is_available":true"# as StaticString : #","is_available":false"#)
     if more.isEmpty { writer.uint8(UInt8(ascii: "}")) } else { writer.close(with: more) }
@@ -79,6 +86,16 @@ public final class TitleCard: Sendable {
 }
 
 extension Shelf {
+  /// With the name that its own entry has for a language.
+  public func translated(_ episode: Title.Episode, into language: String?) -> Title.Episode {
+    guard language != nil, let text = self[episode.id]?.card?.title.translations[language: language] else {
+      return episode
+    }
+    var translated = episode
+    translated.title = text.title
+    return translated
+  }
+
   /// Writes the JSON member `videos`: the cards of titles that are listed, each with more members of its own.
   public func write(
     videos: [(number: Int, more: [JSON.Member])], for viewer: Viewer, in language: String?, to writer: inout ByteWriter
@@ -88,7 +105,8 @@ extension Shelf {
       if index > 0 { writer.uint8(UInt8(ascii: ",")) }
       let slot = slots[number]
       slot.card?.write(
-        to: &writer, in: language, images: images(in: slot), isAvailable: isAvailable(number, to: viewer), more: more)
+        to: &writer, in: language, images: images(in: slot, language: language),
+        isAvailable: isAvailable(number, to: viewer), more: more)
     }
     writer.uint8(UInt8(ascii: "]"))
   }

@@ -67,6 +67,7 @@ public final class TitleFacts {
     let title = stored.title
     guard case .success(let rights) = rights, encode != nil || !title.episodes.isEmpty else { return nil }
     var texts = [title.title, title.synopsis ?? ""] + title.genres + title.people + title.artwork.values
+    texts += title.aliases + [title.originalTitle ?? ""]
     texts += title.translations.values.flatMap { [$0.title, $0.synopsis ?? ""] }
     texts += title.episodes.flatMap { [$0.id, $0.title, $0.synopsis ?? ""] }
     let terms = rights.windows.map { 2 + $0.territories.count } + title.otherLicensors.map { 2 + $0.territories.count }
