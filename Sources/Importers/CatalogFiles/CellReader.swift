@@ -59,7 +59,7 @@ struct CellReader {
     guard cell.shown != nil else { return nil }
     switch target.field {
     case .id, .trailer, .episodeOf, .listedAs: return .string(try identifier())
-    case .title: return .string(Self.oneLine(try text()))
+    case .title, .originalTitle: return .string(Self.oneLine(try text()))
     case .synopsis: return .string(Self.prose(try text()))
     case .rating: return .string(try rating())
     case .ratings where !target.path.isEmpty: return .string(try rating())
@@ -79,6 +79,7 @@ struct CellReader {
     case .adult, .isAnnounced: return .bool(try flag())
     case .liveFrom: return try time()
     case .genres, .cast, .directors: return try list()
+    case .aliases: return try aliases()
     case .artwork where !target.path.isEmpty: return .string(try address())
     default: return target.path.isEmpty ? try structure() : .string(try text().withoutPadding)
     }
@@ -285,6 +286,13 @@ struct CellReader {
     }
     let isNoValue = names.isEmpty && !conventions.clearsEmpty && word != "[]" && word != "{}"
     return isNoValue ? nil : .array(names)
+  }
+
+  /// A name may have a comma, so only a JSON list, a bar, a semicolon or a line's end separates two.
+  private func aliases() throws(Mismatch) -> JSON? {
+    guard let word, TypedList.json(word) == nil else { return try list() }
+    let names = word.split { "|;".contains($0) || $0.isNewline }.map(\.withoutPadding).filter { !$0.isEmpty }
+    return .array(names.map { .string(Self.oneLine($0)) })
   }
 
   private func structure() throws(Mismatch) -> JSON {

@@ -90,7 +90,13 @@ final class Columns {
 
   func plan(for names: [String]) -> Plan {
     if let plan = plans[names] { return plan }
-    let wanted = names.map(mapping.target)
+    var wanted = names.map(mapping.target)
+    // Without another name, the original title is the name.
+    if !wanted.contains(where: { $0?.field == .title }),
+      let index = wanted.firstIndex(where: { $0?.field == .originalTitle && $0?.rank != 0 })
+    {
+      wanted[index]?.field = .title
+    }
     var best: [[String]: Int] = [:]
     var plan = Plan()
     for case (let index, let target?) in wanted.enumerated() {

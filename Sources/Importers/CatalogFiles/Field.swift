@@ -3,6 +3,8 @@
 enum Field: String, CaseIterable {
   case id = "video_id"
   case title, type
+  case originalTitle = "original_title"
+  case aliases
   case year = "release_year"
   case rating = "maturity_rating"
   case genres, cast, synopsis
@@ -24,17 +26,20 @@ enum Field: String, CaseIterable {
   /// The title's JSON field.
   var member: String { self == .seconds || self == .minutes ? Field.milliseconds.rawValue : rawValue }
 
-  var isList: Bool { self == .genres || self == .cast || self == .directors }
+  var isList: Bool { self == .genres || self == .cast || self == .directors || self == .aliases }
 
   /// Other names, best first, as `Field.key` writes them.
-  fileprivate var aliases: String {
+  fileprivate var otherNames: String {
     switch self {
     case .id:
       "id titleid movieid filmid showid contentid assetid catalogid catalogueid identifier uid uuid sku slug imdbid"
         + " tconst const tmdbid"
     case .title:
       "movietitle filmtitle primarytitle titlename showtitle seriestitle name moviename filmname movie film titel"
-        + " titre título titulo titolo originaltitle"
+        + " titre título titulo titolo"
+    case .originalTitle: "originalname originaltitel titreoriginal títulooriginal titolooriginale nativetitle"
+    case .aliases:
+      "alias aka akas alsoknownas alternativetitle alternativetitles alternatetitle alternatetitles othertitles"
     case .type: "titletype contenttype mediatype typ tipo"
     case .year:
       "year yearreleased yearofrelease productionyear startyear jahr erscheinungsjahr année annee año ano anno jaar"
@@ -105,7 +110,7 @@ struct Target: Equatable {
         targets[String(name)] = target
       }
     }
-    for field in Field.allCases { add("\(Field.key(field.rawValue)) \(field.aliases)", Target(field: field)) }
+    for field in Field.allCases { add("\(Field.key(field.rawValue)) \(field.otherNames)", Target(field: field)) }
     for field in Field.allCases { add(field.vagueAliases, Target(field: field, isVague: true)) }
     for (kind, names) in images { add(names, Target(field: .artwork, path: [kind])) }
     return targets
@@ -125,6 +130,7 @@ struct Target: Equatable {
     case (_, 0), (.artwork, 1): return Target(field: field, path: path)
     case (.ratings, 1): return Target(field: field, path: [path[0].uppercased()])
     case (.translations, 2) where ["title", "synopsis"].contains(path[1]): return Target(field: field, path: path)
+    case (.translations, 3) where path[1] == "artwork": return Target(field: field, path: path)
     default: return nil
     }
   }

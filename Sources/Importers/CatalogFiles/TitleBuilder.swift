@@ -17,7 +17,7 @@ struct TitleBuilder {
   private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
   private static let nestedNames: [Field: [String]] = [
     .episodes: ["season_number", "episode_number", "episode_id", "title", "synopsis", "duration_ms"],
-    .markers: ["kind", "from_ms", "to_ms", "episode_id"], .translations: ["title", "synopsis"],
+    .markers: ["kind", "from_ms", "to_ms", "episode_id"], .translations: ["title", "synopsis", "artwork"],
   ]
   private static let nestedAliases = [
     "season": "season_number", "episode": "episode_number", "number": "episode_number", "id": "episode_id",

@@ -18,6 +18,7 @@ struct NFO {
   var ratings = NFORatings()
   /// What the user should know about how the file was read.
   private(set) var notes: [String] = []
+  private var originalTitle: String?
   private var year: Int?
   private var genres: [String] = []
   private var cast: [String] = []
@@ -35,6 +36,7 @@ struct NFO {
     let lines = element.lines
     root = element.name
     title = lines("title").first
+    originalTitle = lines("originaltitle").first { $0 != title }
     year = ["year", "premiered", "releasedate"].flatMap(lines).compactMap(Self.year).first
     season = lines("season").compactMap { Int($0) }.first { (0...10_000).contains($0) }
     episode = lines("episode").compactMap { Int($0) }.first { (0...100_000).contains($0) }
@@ -88,6 +90,7 @@ struct NFO {
     JSON.present([
       "title": .string(title ?? (name.title.isEmpty ? name.source.singleLine : name.title)),
       "release_year": (year ?? name.year).map { .integer(Int64($0)) }, "synopsis": synopsis.map(JSON.string),
+      "original_title": originalTitle.map(JSON.string),
       "genres": Self.list(genres), "cast": Self.list(cast), "directors": Self.list(directors),
     ]).members ?? []
   }
