@@ -30,8 +30,10 @@ public final class Brand {
   /// BCP 47 tags, English first.
   public var languages: [String] { known.tags }
   public func texts(of tag: String) -> [String: String] { known.texts(of: tag) }
+  /// Without those that it takes from a built-in or a more general language.
+  public func uploadedTexts(of tag: String) -> [String: String] { known.uploaded[tag] ?? [:] }
   public func translator(for tag: String?) -> Translator { translator(wishes: tag.map { [$0] } ?? []) }
-  public func translator(for head: RequestHead) -> Translator { translator(wishes: Languages.wishes(of: head)) }
+  public func translator(for head: RequestHead) -> Translator { translator(wishes: head.languageWishes) }
 
   /// The newest version of each published page.
   public var legalVersions: [String: Int64] { record.legal.mapValues { Int64($0.count) } }

@@ -6,6 +6,8 @@ import CSite
 public enum BuiltInTexts {
   public static let english = german.keys.sorted()
 
+  public static func has(_ text: String) -> Bool { german[text] != nil }
+
   static let german: [String: String] = {
     var texts: [String: String] = [:]
     for line in table.split(separator: UInt8(ascii: "\n")) where line.starts(with: "  \"".utf8) {

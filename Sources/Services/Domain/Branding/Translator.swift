@@ -23,17 +23,15 @@ public struct Translator: Sendable {
   /// For the `html` element.
   public var htmlAttributes: String { "lang=\"\(language)\"" + (isRightToLeft ? " dir=\"rtl\"" : "") }
 
-  /// The usual genres' translations, by their English names. Editors may use any others.
-  public var genres: [String: String] {
-    let t = self
-    return [
-      "Adventure": t("Adventure"), "Animated": t("Animated"), "Biography": t("Biography"), "Comedy": t("Comedy"),
-      "Crime": t("Crime"), "Documentary": t("Documentary"), "Family": t("Family"), "Historical": t("Historical"),
-      "Romance": t("Romance"), "Science Fiction": t("Science Fiction"), "War": t("War"),
-    ]
+  /// Under which text a genre's translation is stored. "History" is also a page of the app.
+  public static func key(ofGenre name: String) -> String {
+    BuiltInTexts.german[name] == nil ? name : name + " (genre)"
   }
 
-  public func genre(_ name: String) -> String { genres[name] ?? name }
+  public func genre(_ name: String) -> String { texts.isEmpty ? name : texts[name + " (genre)"] ?? texts[name] ?? name }
+
+  /// A text of the operator's, such as the tagline. It has no placeholders.
+  public func own(_ text: String) -> String { texts[text] ?? text }
 
   /// Fills in `{service}`, `{0}`, `{1}` and so on. The result is plain text.
   public func callAsFunction(_ english: String, _ values: String...) -> String {

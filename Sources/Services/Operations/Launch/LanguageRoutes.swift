@@ -11,6 +11,7 @@ struct LanguageRoutes {
   let brand: Brand
   let reader: UploadReader
   let world: World
+  let own: OwnTexts
 
   var routes: [Route] {
     [
@@ -21,21 +22,28 @@ struct LanguageRoutes {
   }
 
   private func template(_ request: WebRequest) async throws -> LanguageFile {
-    let tag = try Translation.canonical(request.parameter("language").text())
+    let tag = try LanguageTag.canonical(request.parameter("language").text())
     try await brand.read()
     let texts = brand.texts(of: tag)
-    let units = BuiltInTexts.english.map { XLIFF.Unit(source: $0, target: texts[$0] ?? "") }
+    let units = try await (BuiltInTexts.english + own.sources()).map { XLIFF.Unit(source: $0, target: texts[$0] ?? "") }
     return LanguageFile(language: tag, xliff: XLIFF.text(of: units, language: tag))
   }
 
   private func add(_ request: WebRequest) async throws -> LanguageReport {
     let tag = try request.query.optional("language")?.text()
     let encoding = try request.query.optional("encoding")?.text(maxBytes: 40)
+    try await brand.read()
+    let sources = try await own.sources()
     let file = try await reader.read(request, maxBytes: Translation.maxFileBytes) {
-      try Translation($0, language: tag, encoding: encoding)
+      try Translation($0, language: tag, encoding: encoding, own: sources)
     }
+    // Editors may have translated genres since the file was made.
+    let kept = brand.uploadedTexts(of: file.language).filter {
+      !BuiltInTexts.has($0.key) || $0.key.hasSuffix(" (genre)")
+    }
+    let texts = file.texts.merging(kept) { new, _ in new }
     let name = "\(world.entropy.uuid()).json"
-    try await brand.update(adding: [name: file.texts.apiJSON.utf8]) { record in
+    try await brand.update(adding: [name: texts.apiJSON.utf8]) { record in
       record.languages[file.language] = name
       guard record.languages.count <= Self.maxLanguages else {
         throw Problem.unusableFile("The limit is \(Self.maxLanguages) languages. Remove one first.")
@@ -47,7 +55,7 @@ struct LanguageRoutes {
   }
 
   private func remove(_ request: WebRequest) async throws {
-    let tag = try Translation.canonical(request.parameter("language").text())
+    let tag = try LanguageTag.canonical(request.parameter("language").text())
     try await brand.read()
     guard brand.record.languages[tag] != nil else { throw Problem.notFound("No file was uploaded for \(tag).") }
     try await brand.update { $0.languages[tag] = nil }

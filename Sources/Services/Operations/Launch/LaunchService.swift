@@ -14,9 +14,15 @@ public final class LaunchService: Service {
   private let world: World
   private let converter: Converter
   private let reader: UploadReader
+  private let own: OwnTexts
   private let facts: () async throws -> LaunchFacts
 
-  public init(brand: Brand, world: World, converter: Converter, facts: @escaping () async throws -> LaunchFacts) {
+  /// - Parameter genres: the catalogue's, sorted.
+  public init(
+    brand: Brand, world: World, converter: Converter, genres: @escaping () async throws -> [String] = { [] },
+    facts: @escaping () async throws -> LaunchFacts
+  ) {
+    own = OwnTexts(brand: brand, world: world, genres: genres)
     self.brand = brand
     self.world = world
     self.converter = converter
@@ -41,7 +47,7 @@ public final class LaunchService: Service {
     return [
       IdentityRoutes(brand: brand).routes, ImageRoutes(brand: brand, converter: converter, world: world).routes,
       LegalRoutes(brand: brand, reader: reader, world: world).routes,
-      LanguageRoutes(brand: brand, reader: reader, world: world).routes, [checklist],
+      LanguageRoutes(brand: brand, reader: reader, world: world, own: own).routes, own.routes, [checklist],
     ].flatMap(\.self)
   }
 }

@@ -7,8 +7,7 @@ import Web
 struct Translation: Sendable {
   static let maxFileBytes = 2 << 20
   private static let maxTextBytes = 2000
-  private static let maxTableBytes = 512 << 10
-  private static let maxTagBytes = 35
+  static let maxTableBytes = 512 << 10
   private static let maxFaultsShown = 5
 
   let language: String
@@ -17,8 +16,10 @@ struct Translation: Sendable {
   private(set) var warnings: [String]
 
   /// Call it off the event loop.
-  /// - Parameter language: overrides the file's.
-  init(_ bytes: [UInt8], language: String?, encoding: String? = nil) throws(Problem) {
+  /// - Parameters:
+  ///   - language: overrides the file's.
+  ///   - own: the service's texts that may be translated besides the built-in ones.
+  init(_ bytes: [UInt8], language: String?, encoding: String? = nil, own: [String] = []) throws(Problem) {
     let file = try XLIFF(bytes, encoding: encoding)
     guard file.targetLanguages.count <= 1 else {
       throw .unusableFile("It has several target languages. Export one file for each.")
@@ -26,10 +27,10 @@ struct Translation: Sendable {
     guard let tag = language ?? file.targetLanguages.first else {
       throw .unusableFile("It names no target language. Set target-language (XLIFF 1.2) or trgLang (XLIFF 2.0).")
     }
-    self.language = try Self.canonical(tag)
+    self.language = try LanguageTag.canonical(tag)
     warnings = file.warnings
     let filled = file.units.filter { !$0.target.allSatisfy(\.isWhitespace) }
-    try take(filled.filter { $0.state != .draft })
+    try take(filled.filter { $0.state != .draft }, own: own)
     warn("Skipped drafts, which are marked as needing work", filled.filter { $0.state == .draft })
     warn(
       "Published texts that are still marked as needing translation or review",
@@ -45,27 +46,8 @@ struct Translation: Sendable {
     }
   }
 
-  /// A language with an optional script, region, variants and private-use part: `pt_br` becomes `pt-BR`.
-  static func canonical(_ tag: String) throws(Problem) -> String {
-    let form =
-      #/
-      ([a-z]{2,3}) (?:-([a-z])([a-z]{3}))? (?:-([a-z]{2}|[0-9]{3}))?
-      ((?:-[a-z0-9]{5,8}|-[0-9][a-z0-9]{3})*) (-x(?:-[a-z0-9]{1,8})+)?
-      /#
-    let refusal = Problem.badRequest("\(quoted(tag)) is not a language tag. Use one such as fr, pt-BR or zh-Hant.")
-    guard tag.utf8.count <= maxTagBytes, tag.allSatisfy(\.isASCII),
-      let match = tag.lowercased().replacing("_", with: "-").wholeMatch(of: form)
-    else { throw refusal }
-    // Browsers throw at a repeated variant.
-    let variants = match.5.split(separator: "-")
-    guard Set(variants).count == variants.count else { throw refusal }
-    let script: String? = match.2.map { $0.uppercased() + String(match.3 ?? "") }
-    let start = [String(match.1), script, match.4?.uppercased()].compactMap(\.self).joined(separator: "-")
-    return "\(start)\(match.5)\(match.6 ?? "")"
-  }
-
-  private mutating func take(_ units: [XLIFF.Unit]) throws(Problem) {
-    let known = Dictionary(BuiltInTexts.english.map { (Self.key($0), $0) }) { first, _ in first }
+  private mutating func take(_ units: [XLIFF.Unit], own: [String]) throws(Problem) {
+    let known = Dictionary((BuiltInTexts.english + own).map { (Self.key($0), $0) }) { first, _ in first }
     var faults: [String] = []
     var unknown: [XLIFF.Unit] = []
     for unit in units {
@@ -75,7 +57,8 @@ struct Translation: Sendable {
       }
       // An editor may have wrapped or indented it. No-break spaces are the translator's.
       let text = unit.target.split { $0.isNewline || $0 == " " || $0 == "\t" }.joined(separator: " ")
-      if let fault = fault(of: text, for: english) {
+      let isTwice = texts[english].map { $0 != text } ?? false
+      if let fault = isTwice ? "is there twice, with different words" : Self.fault(of: text, for: english) {
         faults.append("The translation of \(Self.quoted(english)) \(fault).")
       }
       texts[english] = text
@@ -92,12 +75,12 @@ struct Translation: Sendable {
     warnings.append("\(text): \(units.count), such as \(Self.quoted(first.source)).")
   }
 
-  private func fault(of text: String, for english: String) -> String? {
+  /// Why a text cannot be the translation of another.
+  static func fault(of text: String, for english: String) -> String? {
     guard text.utf8.count <= Self.maxTextBytes else { return "is longer than \(Self.maxTextBytes) bytes" }
     if text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control || $0 == "\u{FFFD}" }) {
       return "has a damaged character: save the file as UTF-8"
     }
-    if let earlier = texts[english], earlier != text { return "is there twice, with different words" }
     // A translator may add or drop the service's name.
     let needed = Set(TextTemplate(english).placeholders + ["service"])
     let found = Set(TextTemplate(text).placeholders + ["service"])

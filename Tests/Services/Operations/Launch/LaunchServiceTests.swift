@@ -22,7 +22,10 @@ import Web
     let world = company.loop.world
     let converter = Converter(
       world: world, tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe"), work: "w")
-    company.serve(LaunchService(brand: Brand(session: company.session), world: world, converter: converter) { .init() })
+    company.serve(
+      LaunchService(
+        brand: Brand(session: company.session), world: world, converter: converter, genres: { ["History", "Heist"] }
+      ) { .init() })
   }
 
   @discardableResult
@@ -30,6 +33,24 @@ import Web
     let answer = try company.operate(method, "/branding/" + path, body)
     try company.loop.run { try await other.refresh() }
     return answer
+  }
+
+  @Test func editorsTranslateGenresAndRowNamesAndAnUploadKeepsTheGenres() throws {
+    func translate(_ kind: String, _ source: String, _ text: String, in tag: String = "de") throws -> Int {
+      let body = #"{"texts":[{"kind":"\#(kind)","source":"\#(source)","translation":"\#(text)"}]}"#
+      return try company.edit(.patch, "translations/" + tag, body).status
+    }
+    #expect(try [translate("genre", "Heist", "Raub"), translate("genre", "History", "Historie")] == [204, 204])
+    #expect(
+      try translate("row", "Trending Now", "Heiß") == 204 && translate("genre", "Heist", "Casse", in: "fr") == 404)
+    #expect(
+      try translate("row", "Sign in", "Los") == 400 && translate("row", "Because You Watched: {0}", "Weil") == 400)
+    try company.loop.run { try await other.refresh() }
+    #expect(other.translator(for: "de").own("Trending Now") == "Heiß")
+    #expect(try change(.get, "languages/fr").text.contains("<source>Heist<"))
+    try change(.post, "languages", XLIFF.text(of: [XLIFF.Unit(source: "Play", target: "Los")], language: "de"))
+    let t = other.translator(for: "de")
+    #expect([t.genre("Heist"), t.genre("History"), t.own("History")] == ["Raub", "Historie", "Verlauf"])
   }
 
   @Test func coloursWithTooLittleContrastAreRefusedWithOnesThatPass() throws {

@@ -68,10 +68,10 @@ import Web
 
   @Test func aTagMayHaveVariants() throws {
     for tag in ["ca-valencia", "de-CH-1996", "sr-Latn-RS-ijekavsk", "es-419", "de-x-formal"] {
-      #expect(try Translation.canonical(tag.uppercased()) == tag)
+      #expect(try LanguageTag.canonical(tag.uppercased()) == tag)
     }
     for tag in ["ca-", "de-1996-1996", "de-x", "catalan"] {
-      #expect(throws: Problem.self) { try Translation.canonical(tag) }
+      #expect(throws: Problem.self) { try LanguageTag.canonical(tag) }
     }
   }
 }
