@@ -13,7 +13,6 @@ final class CommonRows {
   let version: Int
   let shortlist: Shortlist
   let featured: FeaturedTitles
-  let service: String
   let rows: [Row]
   let isSmallCatalogue: Bool
   /// Whether it is larger than a small catalogue.
@@ -23,13 +22,12 @@ final class CommonRows {
 
   /// - Parameter rankings: the current ones. Keeping a copy would keep all its arrays.
   init(
-    _ shortlist: Shortlist, _ featured: FeaturedTitles, service: String, version: Int,
+    _ shortlist: Shortlist, _ featured: FeaturedTitles, version: Int,
     rankings: @escaping () -> Rankings
   ) {
     self.version = version
     self.shortlist = shortlist
     self.featured = featured
-    self.service = service
     self.rankings = rankings
     func picks(_ order: Order) -> [Int32] { shortlist[order]?.map(Int32.init) ?? [] }
     let popular = (featured.played + (shortlist[.popular] ?? [])).picks()
@@ -37,11 +35,11 @@ final class CommonRows {
     fillsPage = popular.count >= Self.smallCatalogue.upperBound
     rows = [
       Self.topTen(featured),
-      Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", featured.trending.picks()),
-      Row(.newReleases, "New Releases", why: "It is among the newest titles.", picks(.newest)),
-      Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", picks(.leaving)),
-      Row(.popular, "Popular on \(service)", why: "It is popular.", popular),
-      Row(.comingSoon, "Coming Soon", why: "It is coming soon.", picks(.upcoming)),
+      Row(.trendingNow, featured.trending.picks()),
+      Row(.newReleases, picks(.newest)),
+      Row(.leavingSoon, picks(.leaving)),
+      Row(.popular, popular),
+      Row(.comingSoon, picks(.upcoming)),
     ]
   }
 
@@ -56,12 +54,9 @@ final class CommonRows {
   /// A country without plays gets the worldwide chart. Without any plays the row is empty.
   private static func topTen(_ featured: FeaturedTitles) -> Row {
     var row = Row(
-      .top10, "Top 10 in Your Country", why: "It is among the most watched in your country.",
+      .top10,
       (featured.top.isEmpty ? featured.played : featured.top).picks(10))
-    if featured.top.isEmpty, !featured.played.isEmpty {
-      row.title = "Top 10 Worldwide"
-      row.reason = "Nothing was watched in your country lately, and it is among the most watched elsewhere."
-    }
+    row.isWorldwide = featured.top.isEmpty && !featured.played.isEmpty
     row.details = row.picks.indices.map { PickDetails(rank: $0 + 1).apiMembers }
     return row
   }
@@ -71,7 +66,7 @@ final class CommonRows {
     if let row = genreRows[genre] { return row }
     let shortlisted = shortlist[.genre(genre)]
     let picks = [featured.played(in: genre), shortlisted ?? rankings()[.genre(genre)]].joined().picks()
-    let row = Row(.genre, of: Row.subject(ofGenre: genre), genre, why: "It is popular in \(genre).", picks)
+    let row = Row(.genre, of: Row.subject(ofGenre: genre), name: genre, picks)
     if shortlisted != nil { genreRows[genre] = row }
     return row
   }

@@ -8,7 +8,7 @@ struct EditorsChoice {
     var picks: [Int32]
 
     func row(in language: String?) -> Row {
-      Row(.collection, of: collection.id, collection.name(in: language), why: "Our editors chose it.", picks)
+      Row(.collection, of: collection.id, name: collection.name(in: language), picks)
     }
   }
 

@@ -164,8 +164,8 @@ public final class Experiments {
     try await read()
     if let other = running.first(where: { $0.name == name || $0.design.subject == design.subject }) {
       if other.name == name, other.settings == body { return }
-      throw Problem(
-        409, "experiment", "Another experiment has this name, or changes the same thing", "Stop \(other.name) first.")
+      let cause = other.name == name ? "has this name" : "changes the same thing"
+      throw Problem(409, "experiment", "Another experiment \(cause)", "Stop \(other.name) first.")
     }
     guard running.count < Self.maxRunning else {
       throw Problem(

@@ -128,15 +128,8 @@ extension HomeService: Service {
         case .fromYourList: model.scorer.reason(for: number, among: choices.listed.map { SeenTitle(slot: $0) })
         default: row.cause
         }
-      guard let title = cause.flatMap({ shelf.slots[$0].card?.title }) else {
-        return OfferReason(row: row.id, text: row.reason)
-      }
-      let name = title.text(in: visitor.language).title
-      let verb = visitor.taste.marks.thumbs[title.id] == .up ? "liked" : "watched"
-      let watched = "Because you \(verb) \(name)" + (name.last?.isPunctuation == true ? "" : ".")
       return OfferReason(
-        row: row.id, text: row.kind == .fromYourList ? "Because \(name) is on your list." : watched, becauseOf: title.id
-      )
+        row: row.id, text: page.words.reason(for: row, cause: cause), becauseOf: cause.map { shelf.slots[$0].id })
     }
   }
 
@@ -157,7 +150,7 @@ extension HomeService: Service {
     writer.append(utf8: "{")
     shelf.write(
       videos: picks.map { (Int($0), []) }, for: try shelf.viewer(of: request),
-      in: try request.profile.language, to: &writer)
+      in: request.language, to: &writer)
     writer.close(with: [])
     return WebResponse(200, json: writer.take())
   }

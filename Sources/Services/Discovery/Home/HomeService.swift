@@ -13,7 +13,6 @@ import World
 /// What a node keeps of a profile.
 struct Visitor {
   var viewer: Viewer
-  var language: String?
   var taste = Taste()
   /// The profile's epoch when its taste was last read or updated, and until when that is believed.
   var known: (epoch: ProfileEpoch, until: Instant)?
@@ -57,6 +56,7 @@ public final class HomeService: ShowcaseSource {
   let feedback: Feedback
   private let session: AvailableSession
   private let world: World
+  private let brand: Brand
   private let maxCacheBytes: Int
   private var visitors = S3FIFO<UUID, Visitor>()
   /// Who is expected, and has no rows by the newest recommender yet.
@@ -72,10 +72,11 @@ public final class HomeService: ShowcaseSource {
     self.session = session
     self.shelf = shelf
     self.world = world
+    self.brand = brand
     model = CurrentModel(shelf: shelf, world: world, recommender: recommender)
     experiments = Experiments(session: session, world: world)
     collections = Collections(session: session, shelf: shelf, clock: world.clock)
-    classes = ViewerClasses(shelf: shelf, collections: collections, brand: brand, world: world)
+    classes = ViewerClasses(shelf: shelf, collections: collections, world: world)
     let takeRates = TakeRates(session: session, shelf: shelf, collections: collections, world: world) { [classes] in
       classes.rankings.genres
     }
@@ -154,8 +155,10 @@ public final class HomeService: ShowcaseSource {
       await world.inShortTurn { self.keep(&visitor, as: profile.id, common) }
       if visitor.known == nil { counts.partial += 1 } else { counts.cold += 1 }
     }
+    let language = request.language
+    let words = RowWords(language: language, t: brand.translator(for: language), shelf: shelf)
     let page = Page(
-      visitor.personal, common, for: visitor.viewer, language: visitor.language, shelf,
+      visitor.personal, common, for: visitor.viewer, words,
       layout: experiments.layout(for: profile.id))
     return (page, visitor, visitor.known == nil || !classes.isWhole)
   }
@@ -167,8 +170,9 @@ public final class HomeService: ShowcaseSource {
     try await awaitShelf()
     let common = try await classes.rows(for: [viewer])
     var visitor = visitors.get(profile.id) ?? Visitor(viewer: viewer)
-    if (visitor.viewer, visitor.language) != (viewer, profile.language) {
-      (visitor.viewer, visitor.language, visitor.made) = (viewer, profile.language, nil)
+    if visitor.viewer != viewer {
+      visitor.viewer = viewer
+      visitor.made = nil
     }
     let isKnown = visitor.known.map { $0.epoch == profile.epoch && world.clock.now < $0.until } ?? false
     if !isKnown, isDegraded {
@@ -191,7 +195,7 @@ public final class HomeService: ShowcaseSource {
       visitor.made != nil
       ? visitor.personal.disliked
       : Set(visitor.taste.marks.thumbs.filter { $1 == .down }.keys.compactMap(shelf.number).map(Int32.init))
-    return RowMaker(Choices(disliked: disliked), for: viewer, language: nil, shelf, common, model.scorer)
+    return RowMaker(Choices(disliked: disliked), for: viewer, shelf, common, model.scorer)
       .moreLike(number, count: count)
   }
 
@@ -284,7 +288,7 @@ public final class HomeService: ShowcaseSource {
     let list = taste.myList(for: visitor.viewer, shelf)
     choices.allListed = Set(list.picks)
     let salt = Int64(choices.seen.count)
-    var made = RowMaker(choices, for: visitor.viewer, language: visitor.language, shelf, common, model.scorer)
+    var made = RowMaker(choices, for: visitor.viewer, shelf, common, model.scorer)
       .make(interleaving: visitor.experiments.isEmpty ? nil : experiments.interleaving(for: profileID, salt: salt))
     made.rows += [taste.continueWatching(for: visitor.viewer, shelf), list]
     let latest = [taste.watched.first?.videoID, taste.marks.list.first?.videoID].compactMap(\.self)

@@ -35,19 +35,20 @@ struct Page {
   private let personal: PersonalRows
   private let common: CommonRows
   private let viewer: Viewer
-  private let language: String?
+  let words: RowWords
+  private var language: String? { words.language }
   private let shelf: Shelf
   private let admits: (Int) -> Bool
 
   init(
-    _ personal: PersonalRows, _ common: CommonRows, for viewer: Viewer, language: String?, _ shelf: Shelf,
+    _ personal: PersonalRows, _ common: CommonRows, for viewer: Viewer, _ words: RowWords,
     layout: Layout = Layout()
   ) {
     self.personal = personal
     self.common = common
     self.viewer = viewer
-    self.language = language
-    self.shelf = shelf
+    self.words = words
+    shelf = words.shelf
     admits = shelf.filter(for: viewer)
     let rows = rows.filter { !layout.hides($0) }
     stretches = order(of: rows, layout).map { Stretch(row: rows[$0]) }
@@ -212,7 +213,8 @@ struct Page {
         for place in stretch.places {
           let pick = stretch.row.picks[place]
           guard !personal.seen.contains(pick), !begun.contains(pick), isWanted(pick) else { continue }
-          return ChosenBillboard(videoID: shelf.slots[Int(pick)].id, label: stretch.row.title, row: stretch.row.id)
+          return ChosenBillboard(
+            videoID: shelf.slots[Int(pick)].id, label: words.heading(of: stretch.row), row: stretch.row.id)
         }
       }
       return nil
@@ -230,7 +232,7 @@ struct Page {
     writer.append(#"{"id":"# as StaticString)
     JSON.write(row.id, to: &writer)
     writer.append(#","title":"# as StaticString)
-    JSON.write(row.title, to: &writer)
+    JSON.write(words.heading(of: row), to: &writer)
     writer.uint8(UInt8(ascii: ","))
     let videos = stretch.places.map { (Int(row.picks[$0]), row.details.isEmpty ? [] : row.details[$0]) }
     shelf.write(videos: videos, for: viewer, in: language, to: &writer)

@@ -43,7 +43,7 @@ extension Taste {
       let release = resumption.episode.flatMap { shelf[$0.id]?.card?.title.releaseMilliseconds }
       found.append((number, resumption, max(one.atMilliseconds, release ?? .min)))
     }
-    var row = Row(.continueWatching, "Continue Watching", why: "You have not finished it.", [])
+    var row = Row(.continueWatching, [])
     for (number, resumption, _) in found.sorted(by: { $0.since > $1.since }).prefix(Row.maxTitles) {
       let details = PickDetails(
         progressPercent: Int((resumption.progress * 100).rounded()),
@@ -58,7 +58,7 @@ extension Taste {
   func myList(for viewer: Viewer, _ shelf: Shelf) -> Row {
     let numbers = marks.list.compactMap { shelf.number(of: $0.videoID) }
     return Row(
-      .myList, "My List", why: "You put it on your list.",
+      .myList,
       numbers.picks(Marks.maxListed, where: shelf.filter(for: viewer)))
   }
 }

@@ -47,9 +47,10 @@ struct Row {
 
   var kind: Kind
   var id: String
-  var title: String
-  /// Why a title is in it, as a sentence for the viewer.
-  var reason: String
+  /// A genre's or a collection's. The others' are in `RowWords`.
+  var name: String
+  /// For the top 10 of a country without plays.
+  var isWorldwide = false
   /// Titles' numbers on the shelf.
   var picks: [Int32]
   /// So many of the first picks were ranked for a profile. The others may repeat them.
@@ -60,11 +61,10 @@ struct Row {
   var details: [[JSON.Member]] = []
 
   /// - Parameter subject: tells it from others of its kind.
-  init(
-    _ kind: Kind, of subject: String? = nil, _ title: String, why reason: String = "It is similar to titles you chose.",
-    _ picks: [Int32]
-  ) {
-    (self.kind, self.title, self.reason, self.picks) = (kind, title, reason, picks)
+  init(_ kind: Kind, of subject: String? = nil, name: String = "", _ picks: [Int32]) {
+    self.kind = kind
+    self.name = name
+    self.picks = picks
     id = subject.map { "\(kind.rawValue)_\($0)" } ?? kind.rawValue
   }
 
@@ -74,7 +74,7 @@ struct Row {
   }
 
   /// About.
-  var byteCount: Int { 256 + 2 * title.utf8.count + 4 * picks.count + 256 * details.count }
+  var byteCount: Int { 256 + 2 * name.utf8.count + 4 * picks.count + 256 * details.count }
 }
 
 extension Sequence<Int> {

@@ -20,18 +20,16 @@ struct RowMaker {
 
   let choices: Choices
   let viewer: Viewer
-  let language: String?
   let shelf: Shelf
   let common: CommonRows
   let scorer: Scorer
   private let admits: (Int) -> Bool
 
   init(
-    _ choices: Choices, for viewer: Viewer, language: String?, _ shelf: Shelf, _ common: CommonRows, _ scorer: Scorer
+    _ choices: Choices, for viewer: Viewer, _ shelf: Shelf, _ common: CommonRows, _ scorer: Scorer
   ) {
     self.choices = choices
     self.viewer = viewer
-    self.language = language
     self.shelf = shelf
     self.common = common
     self.scorer = scorer
@@ -51,8 +49,8 @@ struct RowMaker {
     let topPicks = drafted?.picks ?? Array(ranked.prefix(Self.maxTopPicks))
     made.sides = drafted?.sides ?? [:]
     made.rows = [
-      Row(.forYou, "Top Picks for You", filled(topPicks, like: choices.history.map(\.slot), where: isNext)),
-      Row(.fromYourList, "More Like Your List", picks(like: choices.listed, besides: choices.allListed)),
+      Row(.forYou, filled(topPicks, like: choices.history.map(\.slot), where: isNext)),
+      Row(.fromYourList, picks(like: choices.listed, besides: choices.allListed)),
     ]
     made.rows += becauseRows()
     let genres = favouredGenres()
@@ -67,7 +65,7 @@ struct RowMaker {
       made.genres = Array(genres.prefix(RowOrder.maxGenres))
     } else {
       made.order = RowOrder(made.rows + shared) { scorer[Int($0)] }.ids
-      made.genres = shared.filter { $0.kind == .genre && made.order.contains($0.id) }.map(\.title)
+      made.genres = shared.filter { $0.kind == .genre && made.order.contains($0.id) }.map(\.name)
     }
     for row in shared where row.kind != .genre || made.order.isEmpty || made.order.contains(row.id) {
       made.heads[row.id] = row.picks
@@ -144,8 +142,7 @@ struct RowMaker {
     let stayedWith = watched.filter { $0.weight >= Self.leastLiking }
     return (stayedWith.isEmpty ? watched.prefix(1) : stayedWith.prefix(Self.maxBecauseRows)).compactMap { one in
       guard let title = shelf.slots[one.slot].card?.title else { return nil }
-      let name = "Because You Watched: " + title.text(in: language).title
-      var row = Row(.becauseYouWatched, of: title.id, name, picks(like: [one.slot]))
+      var row = Row(.becauseYouWatched, of: title.id, picks(like: [one.slot]))
       row.cause = one.slot
       return row
     }

@@ -66,7 +66,7 @@ public struct TitleCollection: APIObject, Equatable {
   func isCurrent(atMilliseconds now: Int64) -> Bool { (startsAt ?? .min) <= now && now < (endsAt ?? .max) }
 
   func name(in language: String?) -> String {
-    language.flatMap { translations[$0] ?? translations[String($0.prefix { $0 != "-" })] } ?? name
+    translations[language: language] ?? name
   }
 
   private static func name(_ value: RequestValue) throws -> String {

@@ -2,7 +2,6 @@
 // one country's three plans. Whatever may take a pass over the catalogue runs on a worker thread.
 
 import Base
-import Branding
 import Synchronization
 import Titles
 import World
@@ -37,13 +36,11 @@ final class ViewerClasses {
   private let turns = Turns<Bool>()
   private let shelf: Shelf
   private let collections: Collections
-  private let brand: Brand
   private let world: World
 
-  init(shelf: Shelf, collections: Collections, brand: Brand, world: World) {
+  init(shelf: Shelf, collections: Collections, world: World) {
     self.shelf = shelf
     self.collections = collections
-    self.brand = brand
     self.world = world
   }
 
@@ -89,7 +86,7 @@ final class ViewerClasses {
 
   private func currentRows(for viewers: [Viewer]) -> CommonRows? {
     guard case let rows?? = entries.get(viewers), rows.shortlist === shortlists[viewers],
-      rows.service == brand.identity.name, rows.featured.isCurrent(with: collections)
+      rows.featured.isCurrent(with: collections)
     else { return nil }
     return rows
   }
@@ -112,7 +109,7 @@ final class ViewerClasses {
     let known = entries.peek(viewers)??.featured
     let featured =
       known.flatMap { $0.isCurrent(with: collections) ? $0 : nil } ?? FeaturedTitles(for: viewers, collections, shelf)
-    let rows = CommonRows(shortlist, featured, service: brand.identity.name, version: counts.rows) { [weak self] in
+    let rows = CommonRows(shortlist, featured, version: counts.rows) { [weak self] in
       self?.rankings ?? Rankings()
     }
     counts.rows += 1

@@ -131,7 +131,7 @@ extension ListService: Service {
     var writer = ByteWriter()
     writer.append(utf8: "{")
     shelf.write(
-      videos: page.map { ($0, $1.apiMembers) }, for: try shelf.viewer(of: request), in: profile.language, to: &writer)
+      videos: page.map { ($0, $1.apiMembers) }, for: try shelf.viewer(of: request), in: request.language, to: &writer)
     writer.close(with: cursors.next(page.endIndex < shown.count ? "\(page.endIndex)" : nil))
     return WebResponse(200, json: writer.take())
   }

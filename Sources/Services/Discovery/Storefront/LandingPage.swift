@@ -14,13 +14,13 @@ struct LandingPage {
   let featured: TitleView?
 
   private var t: Translator { edition.t }
-  private var headline: String { site.identity.tagline ?? t("Tonight’s showing: whatever you like.") }
+  private var headline: String { site.identity.tagline.map(t.own) ?? t("Tonight’s showing: whatever you like.") }
   private var introduction: String { t("Films and series on any screen. Pause on one and continue on another.") }
 
   var page: PublicPage {
     let head = PageHead(
       site: site, path: "/", type: "website", name: site.identity.name,
-      description: site.identity.tagline ?? introduction, imagePath: featured?.previewImage,
+      description: site.identity.tagline.map(t.own) ?? introduction, imagePath: featured?.previewImage,
       data: .object(["@type": "WebSite", "inLanguage": .string(t.language)]))
     let rows = edition.rows.map(\.markup)
     let body: Markup = """

@@ -177,6 +177,7 @@ final class PublicPages {
     var title = whole
     let viewers = edition.visitor.viewers
     title.episodes.removeAll { episode in !viewers.contains { shelf.decision(on: episode.id, for: $0).isPlayable } }
+    title.episodes = title.episodes.map { shelf.translated($0, into: edition.t.language) }
     var view = TitleView(title, edition.t, on: shelf)
     let ids = shelf.picturedIDs(of: whole.id)
     view.hasBackdrop = await sources.hasBackdrop(ids) ?? false

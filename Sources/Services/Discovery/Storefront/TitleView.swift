@@ -16,7 +16,7 @@ struct TitleView {
   var hasPoster = false
 
   init(_ title: Title, _ t: Translator, on shelf: Shelf) {
-    images = shelf.images(of: title.id)
+    images = shelf.images(of: title.id, in: t.language)
     self.title = title
     self.t = t
     let text = title.text(in: t.language)
