@@ -190,7 +190,8 @@ private final class Sources: StatementRunner {
     try write("title_marks", "f202", "thumb", "'down'")
     let row = try company.ask(.get, "home/rows/because_you_watched_f200?whole=true").json
     #expect(row?["title"] == "Because You Watched: F200" && row?.texts("videos").first == "f201")
-    #expect(try company.ask(.get, "home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched F200.")
+    #expect(
+      try company.ask(.get, "home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched or liked “F200”.")
     #expect(try Set(rows().values.joined()).isDisjoint(with: ["f200", "f202"]))
     #expect(try company.ask(.get, "home/why/none").problem == "no-title")
   }
