@@ -84,7 +84,8 @@ struct DownloadRoutes {
     ]
     return [
       Route(
-        .post, "/api/v1/downloads", access: .profile, whenSignedOut: .signedOut, operation: "download",
+        .post, "/api/v1/downloads", access: .profile, lookup: .withLanguage, whenSignedOut: .signedOut,
+        operation: "download",
         summary:
           "Licenses a title to a device for offline viewing, for 30 days or until its licence or the plan ends. The"
           + " media URLs are valid for one day, unless the download ends. If the device has the title, it is renewed.",
@@ -95,7 +96,8 @@ struct DownloadRoutes {
         WebResponse(try await self.download(ManifestRequest(request: request.json), request))
       }.grantingTitle(),
       Route(
-        .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
+        .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, lookup: .withLanguage,
+        whenSignedOut: .signedOut,
         operation: "renewDownload",
         summary:
           "Renews a download for up to 30 days. It ends if its profile may no longer play it in the account's country.",

@@ -40,7 +40,9 @@ final class ManifestWriter {
     let tracks = Manifest.Tracks(
       video: video, audio: Self.tracks(encode.audioTracks.filter(device.plays(audioTrack:))),
       subtitles: Self.tracks(encode.subtitleTracks))
-    let selection = TrackSelection(from: tracks, grant.preferences ?? Preferences(), device)
+    var wanted = grant.preferences ?? Preferences()
+    if wanted.audioLanguage == nil, wanted.audioKind != "original" { wanted.audioLanguage = client.profile.language }
+    let selection = TrackSelection(from: tracks, wanted, device)
     let pass = signer.pass(for: sessionID, grant.permit, lasting: lifetime)
     let cdn = edges.isEmpty && edgeDirectory?.hasLeftCDN(client.address) != true ? pass.cdnQueryItems : []
     var queryItems = device.queryItems + selection.defaults.queryItems + cdn

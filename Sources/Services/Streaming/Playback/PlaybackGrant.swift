@@ -10,11 +10,13 @@ struct PlaybackClient {
   /// How the client has come to this node, which is preferred if it holds the title itself.
   var reached: Arrival
   var address: String
+  /// For the names of episodes.
+  var language: String?
 }
 
 extension PlaybackClient {
   init(_ request: WebRequest) throws(Problem) {
-    self.init(profile: try request.profile, reached: request.arrival, address: request.host)
+    self.init(profile: try request.profile, reached: request.arrival, address: request.host, language: request.language)
   }
 }
 

@@ -17,6 +17,7 @@ struct PlaybackGrants {
     let viewer: Viewer
     let payer: Payer
     let preferences: Preferences?
+    let language: String?
   }
 
   /// An episode's facts, while they are being read.
@@ -71,7 +72,7 @@ struct PlaybackGrants {
       billingCountry: account.billingCountry)
     let terms = Terms(
       title: title, restrictions: restrictions, viewer: viewer, payer: account,
-      preferences: try? await preferred.result().get())
+      preferences: try? await preferred.result().get(), language: client.language)
     guard let progress else {
       let feature = Feature(title: title, resumeMilliseconds: try row?.bookmark.resumeMilliseconds ?? 0)
       return try grant(feature, .whole, facts.encode, terms)
@@ -153,8 +154,11 @@ struct PlaybackGrants {
   {
     let permit = try WatchDecision(terms.restrictions, part, for: terms.viewer, at: now).permit()
     guard let encode else { throw WatchRefusal.noVideo }
+    var named = feature
+    named.episode = feature.episode.map { shelf.translated($0, into: terms.language) }
+    named.next = feature.next.map { shelf.translated($0, into: terms.language) }
     return PlaybackGrant(
-      feature: feature, permit: permit, viewer: terms.viewer, plan: terms.payer.entitlement,
+      feature: named, permit: permit, viewer: terms.viewer, plan: terms.payer.entitlement,
       planEndMilliseconds: terms.payer.planEndMilliseconds, encode: encode, preferences: terms.preferences)
   }
 }

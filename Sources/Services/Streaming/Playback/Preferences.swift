@@ -22,7 +22,7 @@ struct Preferences: APIObject, Equatable {
     func choice(_ name: String, _ value: inout String?, _ options: [String]) {
       field(name, &value, "Default: \(options[0]).", kind: .oneOf(options)) { try $0.oneOf(options) }
     }
-    field("audio_language", &audioLanguage, "A BCP 47 tag, or none (the default) for each title's own audio.") {
+    field("audio_language", &audioLanguage, "A BCP 47 tag, or none for each title's own. Default: the profile's.") {
       try Self.language($0)
     }
     choice("audio_kind", &audioKind, ["main", "original", "commentary", "description"])

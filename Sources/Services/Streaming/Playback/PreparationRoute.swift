@@ -62,7 +62,8 @@ struct PreparationRoute {
 
   var route: Route {
     Route(
-      .post, "/api/v1/playback/preparation", access: .profile, whenSignedOut: .signedOut, priority: .browsing,
+      .post, "/api/v1/playback/preparation", access: .profile, lookup: .withLanguage, whenSignedOut: .signedOut,
+      priority: .browsing,
       operation: "prepareEpisode",
       summary: "Returns the first seconds of an episode to a device that plays another. It starts and records nothing.",
       body: .request(PreparationRequest.self),

@@ -28,7 +28,8 @@ struct StreamStarts {
 
   var route: Route {
     Route(
-      .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, priority: .starting,
+      .post, "/api/v1/playback/manifest", access: .profile, lookup: .withLanguage, whenSignedOut: .signedOut,
+      priority: .starting,
       operation: "playbackManifest",
       summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
       body: .request(StreamRequest.self),

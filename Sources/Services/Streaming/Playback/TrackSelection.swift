@@ -47,13 +47,14 @@ extension TrackSelection {
   /// The language counts before the kind, but a commentary or description never stands in for the dialogue.
   private static func programme(in tracks: [ListedTrack], _ wanted: Preferences) -> Int? {
     let usual = tracks.firstIndex { $0.isDefault == true } ?? 0
+    let nearest = wanted.audioLanguage.flatMap { LanguageTag($0).closest(among: tracks.map(\.language)) }
     return best(of: Array(tracks.indices)) { index in
       let track = tracks[index]
       let isWantedKind = track.kind == wanted.audioKind
       let isDialogue = track.kind != "commentary" && track.kind != "description"
       return [
         isWantedKind || isDialogue || index == usual, track.sharesLanguage(with: wanted.audioLanguage),
-        track.language == wanted.audioLanguage, isWantedKind && track.kind == "original",
+        track.language == nearest, isWantedKind && track.kind == "original",
         track.language == tracks[usual].language, isWantedKind, index == usual,
       ]
     }
@@ -62,7 +63,8 @@ extension TrackSelection {
   private static func subtitles(in tracks: [ListedTrack], _ wanted: Preferences) -> ListedTrack? {
     let readable = tracks.filter { !$0.isForced && $0.sharesLanguage(with: wanted.subtitleLanguage) }
     let kind = wanted.subtitleKind ?? "full"
-    return best(of: readable) { [$0.language == wanted.subtitleLanguage, $0.kind == kind] }
+    let nearest = wanted.subtitleLanguage.flatMap { LanguageTag($0).closest(among: readable.map(\.language)) }
+    return best(of: readable) { [$0.language == nearest, $0.kind == kind] }
   }
 
   /// The first of the best. `merits` lists the most important first.
@@ -77,7 +79,6 @@ extension ListedTrack {
 
   /// Ignores regions and scripts.
   fileprivate func sharesLanguage(with tag: String?) -> Bool {
-    guard let tag else { return false }
-    return language.prefix { $0 != "-" } == tag.prefix { $0 != "-" }
+    tag.map { LanguageTag($0).sharesLanguage(with: language) } ?? false
   }
 }

@@ -121,10 +121,11 @@ struct ViewingHistory {
       throw state != nil && error.problem.status == 500 ? Cursors.refusal : error.problem
     }
     let admits = shelf.filter(for: try shelf.viewer(of: request))
+    let language = request.language
     let viewings = try ListedViewing.all(in: rows, of: profile.id).map { listed in
       var viewing = listed
       let title = shelf.number(of: viewing.videoID).flatMap { admits($0) ? shelf.slots[$0].card?.title : nil }
-      viewing.title = title?.text(in: profile.language).title
+      viewing.title = title?.text(in: language).title
       viewing.episode = title?.episode(viewing.episodeID)?.label
       return viewing
     }

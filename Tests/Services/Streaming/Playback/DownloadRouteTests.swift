@@ -63,7 +63,7 @@ private final class Shelf: DownloadSlots {
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
       loop, directory: NoDirectory(), addresses: addresses, titles: titles, streams: NoStreams(), downloads: shelf)
     site = Site(RouteTable(service.routes), loop: loop, store: store)
-    try store.set("profiles", [("maturity_level", .text, "teen")])
+    try store.set("profiles", [("maturity_level", .text, "teen"), ("language", .text, .null)])
     try store.set("users", [("subscription", .text, "standard"), ("country", .text, "GB")])
     titles.title?.rating = "PG-13"
     try store.set("videos", [("maturity_rating", .text, "PG-13")])

@@ -69,6 +69,16 @@ private final class NoNodes: MediaDirectory {
   }
 
   @Test(arguments: [
+    (#""audio_language":"none""#, "en main stereo"), (#""audio_kind":"original""#, "ja original stereo"),
+  ])
+  func audioFollowsTheAccountsLanguageUntilTheViewerChooses(members: String, expected: String) throws {
+    try company.cql("INSERT INTO marquee.account_details (user_id, language) VALUES (\(Company.id(1)), 'de-CH')")
+    #expect(try selected() == "de main stereo, de forced vtt")
+    try change(members)
+    #expect(try selected() == expected)
+  }
+
+  @Test(arguments: [
     (#""audio_language":"none","subtitle_language":"none""#, "en main stereo"),
     (#""audio_language":"de-AT""#, "de main stereo, de forced vtt"),
     (#""audio_language":"de","audio_kind":"description","subtitle_language":"en""#, "de main stereo, en full vtt"),
