@@ -16,6 +16,7 @@ import {inboxScreen} from "./inbox.js"
 import {languagesScreen} from "./languages.js"
 import {launchScreen} from "./launch.js"
 import {legalScreen} from "./legal.js"
+import {missedSearchesScreen} from "./missed-searches.js"
 import {plansScreen} from "./plans.js"
 import {promotionsScreen} from "./promotions.js"
 import {reportsScreen} from "./reports.js"
@@ -24,6 +25,7 @@ import {supportScreen} from "./support.js"
 import {takeRatesScreen} from "./take-rates.js"
 import {titleScreen} from "./title.js"
 import {titlesScreen} from "./titles.js"
+import {translationsScreen} from "./translations.js"
 import {uploadScreen} from "./upload.js"
 
 const isSupport = document.querySelector("meta[name=listener]")?.getAttribute("content") === "admin"
@@ -33,6 +35,8 @@ const EDITORS = [
   {path: "/desk/titles", name: "Titles", show: titlesScreen},
   {path: "/desk/collections", name: "Collections", show: collectionsScreen},
   {path: "/desk/take-rates", name: "Take rates", show: takeRatesScreen},
+  {path: "/desk/searches", name: "Searches", show: missedSearchesScreen},
+  {path: "/desk/translations", name: "Translations", show: translationsScreen},
   {path: "/desk/upload", name: "Upload", show: uploadScreen},
   {path: "/desk/import", name: "Import", show: importScreen},
   {path: "/desk/title", name: "Title", show: titleScreen, under: "/desk/titles"},

@@ -25,6 +25,7 @@ export const LABELS = {
   translations: "Translations", ratings: "Ratings by country", duration_ms: "Length", artwork: "Artwork URLs",
   live_from_ms: "Go live at", state: "State", video_id: "ID", directors: "Directors", trailer_id: "Trailer ID",
   licensor: "Licensor", other_licensors: "Other licensors", is_announced: "Announcement",
+  original_title: "Original title", aliases: "Other names for search",
 }
 
 /** What is not a number is sent as it is, for the node to refuse. @param {number} scale @returns {Kind} */
@@ -79,7 +80,7 @@ export function details(draft, isEpisode, onTypeChange) {
       hint("A profile must suit both this rating and the series’. The same goes for licences."), field("licensor", TEXT),
       hint("It takes the place of the series’ licensor, for viewing from now on."))
   }
-  return section("Details", field("title", TEXT),
+  return section("Details", field("title", TEXT), field("original_title", TEXT), field("aliases", LINES, ", one a line"),
     h(".pair", field("type", oneOf([["movie", "Film"], ["series", "Series"]])), field("release_year", NUMBER)),
     h(".pair", field("maturity_rating", TEXT), field("popularity", NUMBER, ", 0 to 1000")),
     hint("Without a rating it is for adults only, and stays off the storefront."),

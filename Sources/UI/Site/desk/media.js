@@ -1,12 +1,12 @@
 // @ts-check
 // A title's video and artwork.
 import {fill, h} from "../frame/dom.js"
-import {select} from "../frame/forms.js"
+import {field, select} from "../frame/forms.js"
 import {ask, exchange, unlessMissing} from "../staff/api.js"
 import {Feed, patch} from "../staff/live.js"
 import {hint} from "../staff/parts.js"
 import {isOver} from "./inbox.js"
-import {button, capitalized, fileButton, jobLink, moment, path, section} from "./parts.js"
+import {button, capitalized, fileButton, jobLink, moment, path, query, section} from "./parts.js"
 import {Preview} from "./preview.js"
 import {Tracks} from "./tracks.js"
 
@@ -99,13 +99,25 @@ function jobLine(job, published) {
 /** @param {string} id @param {Video} video @param {AbortSignal} signal */
 export function artwork(id, video, signal) {
   const alert = h("p.alert", {role: "alert"})
+  const slots = h("ul.lines")
+  let language = ""
+  const draw = () => fill(slots, ["poster", "backdrop", "thumbnail", "logo"].map(slot))
+  const choice = field("For viewers of one language, such as de", "artwork_language", {
+    required: false, placeholder: "All languages", maxlength: 35,
+    onchange(/** @type {{target: HTMLInputElement}} */ {target}) {
+      language = target.value.trim()
+      fill(alert)
+      draw()
+    },
+  })
   /** @param {string} kind */
   function slot(kind) {
     const route = path`/api/v1/catalog/${id}/artwork/${kind}`
+    const wish = {language}
     const picture = h(".picture")
     let url = ""
     async function show() {
-      const image = await exchange("GET", `${route}?width=320`).catch(unlessMissing)
+      const image = await exchange("GET", `${route}?${query({...wish, width: 320})}`).catch(unlessMissing)
       URL.revokeObjectURL(url)
       url = image ? URL.createObjectURL(image.body) : ""
       fill(picture, url ? h("img", {src: url, alt: `The ${kind}`}) : hint("None"))
@@ -113,8 +125,8 @@ export function artwork(id, video, signal) {
     /** @param {Error} error */
     const fail = error => fill(alert, `${capitalized(kind)}: ${error.message}`)
     /** @param {string} method @param {Blob} [image] */
-    const send = (method, image) =>
-      exchange(method, route, image, {seconds: UPLOAD_SECONDS}).then(show).then(() => fill(alert), fail)
+    const send = (method, image) => exchange(method, `${route}?${query(wish)}`, image, {seconds: UPLOAD_SECONDS})
+      .then(show).then(() => fill(alert), fail)
     const useFrame = async () => send("PUT", await video.preview.frame(kind === "poster" ? POSTER_SHAPE : undefined))
     signal.addEventListener("abort", () => URL.revokeObjectURL(url))
     // An encode brings a frame for the kinds that have no image.
@@ -126,6 +138,5 @@ export function artwork(id, video, signal) {
       kind !== "logo" && button("Use the frame", `as ${kind}`, useFrame),
       button("Remove", kind, () => send("DELETE")))))
   }
-  return section("Artwork", hint("To use a frame, pause the video above at it."), alert,
-    h("ul.lines", ["poster", "backdrop", "thumbnail", "logo"].map(slot)))
+  return section("Artwork", hint("To use a frame, pause the video above at it."), choice, alert, draw())
 }

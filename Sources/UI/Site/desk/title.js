@@ -119,7 +119,7 @@ class Editor {
     const {draft} = this
     fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
     const position = () => this.#video?.preview.milliseconds ?? 0
-    fill(this.#lists, !this.#seriesID && [markers(draft, position), translations(draft)], ratings(draft),
+    fill(this.#lists, !this.#seriesID && markers(draft, position), translations(draft), ratings(draft),
       otherLicensors(draft))
   }
 

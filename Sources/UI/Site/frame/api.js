@@ -3,7 +3,7 @@ import {Problem, nodes, send} from "./net.js"
 import {notice} from "./notice.js"
 import {backOff} from "./retry.js"
 import {renew, renewSoon, session} from "./session.js"
-import {t} from "./texts.js"
+import {language, t} from "./texts.js"
 
 const MAX_TRIES = 4
 /** During a rolling upgrade, a node of the last release refuses these. A request is then repeated without them. */
@@ -28,7 +28,7 @@ export async function ask(method, path, body, {key, needsQuorum, takesOldToken, 
   if (session.token && !takesOldToken) renewSoon()
   for (let tries = 1, isRenewed = false, lastProblem; ; tries++) {
     const [origin, token] = [apiNode(), session.token]
-    const headers = {...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
+    const headers = {"Accept-Language": language, ...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
     if (amend) body = {...body, ...amend(lastProblem)}
     try {
       const {value, isStale} = await send(origin, method, path, {body, headers, seconds: 3 + 2 * tries})

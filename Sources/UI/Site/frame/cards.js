@@ -3,25 +3,26 @@ import {apiNode, path, query} from "./api.js"
 import {fill, h, icon, iconButton, isCalm, said} from "./dom.js"
 import {peekAt} from "./peek.js"
 import {failure} from "./problems.js"
-import {t} from "./texts.js"
+import {language, t} from "./texts.js"
 
 /** Those that the nodes store. Asking only for these lets a window of another size reuse the cached images. */
 const IMAGE_WIDTHS = [160, 320, 640, 960, 1280, 1920]
 
 /**
  * The first of these kinds of artwork that the title has; it fades in over what stands in its place.
- * `posterURL` is the API's. Its version holds for all kinds, and lets the browser keep the image.
+ * `posterURL` is the API's. Its version holds for all kinds and names their language, so the browser keeps the image.
  * @param {string} id @param {string[]} kinds @param {number} width
  * @param {{isEager?: boolean, posterURL?: string}} [options]
  */
 export function artwork(id, kinds, width, {isEager = false, posterURL} = {}) {
   const version = posterURL?.match(/^\/api\/v1\/titles\/[^/]+\/artwork\/poster(\/\w+)$/)?.[1] ?? ""
   const pixels = IMAGE_WIDTHS.find(one => one >= width * devicePixelRatio) ?? IMAGE_WIDTHS.at(-1)
+  const wish = query({width: pixels, language: !version && language !== "en" ? language : null})
   const left = [...kinds, kinds.at(-1)]
   const next = () => {
     if (!left.length) return image.remove()
     image.dataset.kind = left.shift()
-    image.src = apiNode() + path`/api/v1/titles/${id}/artwork/${image.dataset.kind}` + `${version}?width=${pixels}`
+    image.src = apiNode() + path`/api/v1/titles/${id}/artwork/${image.dataset.kind}` + `${version}?${wish}`
   }
   const image = h("img", {alt: "", loading: isEager ? "eager" : "lazy", decoding: "async", onload: () => image.classList.add("loaded"), onerror: next})
   next()

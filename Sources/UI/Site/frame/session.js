@@ -3,7 +3,7 @@ import {eraseAll, usesDownloads} from "../offline/storage.js"
 import {kept, keptInTab} from "./dom.js"
 import {send} from "./net.js"
 import {backOff} from "./retry.js"
-import {speak} from "./texts.js"
+import {speakAs} from "./texts.js"
 
 const MAX_REFRESHES = 3
 
@@ -111,7 +111,7 @@ export function watchAs(profile) {
   session.profile = profile
   kept.set("profile", profile?.profile_id ?? null)
   kept.set("last viewer", {user: session.user, profile})
-  speak(profile?.language)
+  speakAs(profile)
 }
 
 export function deviceName() {

@@ -15,40 +15,33 @@ function ownName(tag) {
   return name.charAt(0).toLocaleUpperCase(tag) + name.slice(1)
 }
 
-const USUAL_SCRIPTS = new Map(Object.entries({
-  az: "latn", bs: "latn", pa: "guru", "pa-pk": "arab", sr: "cyrl", "sr-me": "latn", uz: "latn",
-  zh: "hans", "zh-hk": "hant", "zh-mo": "hant", "zh-tw": "hant",
-}))
-
-function parsed(tag) {
-  const parts = tag.toLowerCase().split(/[-_]/)
-  const hasScript = /^[a-z]{4}$/.test(parts[1] ?? "")
-  const usual = USUAL_SCRIPTS.get(parts.slice(0, 2).join("-")) ?? USUAL_SCRIPTS.get(parts[0])
-  return {tag, parts, script: hasScript ? parts[1] : usual, details: parts.slice(hasScript ? 2 : 1)}
-}
-
-/** The same choice as in Web/LanguageTag.swift. */
-function closest(wish) {
-  const distance = other => 1000 * (other.parts.join() !== wish.parts.join()) + 100 * (other.script !== wish.script)
-    + 10 * wish.details.filter(part => !other.details.includes(part)).length + other.details.length
-  const candidates = TAGS.map(parsed).filter(other => other.parts[0] === wish.parts[0])
-  return candidates.sort((a, b) => distance(a) - distance(b))[0]?.tag
-}
-
-const best = wishes => wishes.map(wish => wish && closest(parsed(wish))).find(Boolean) ?? "en"
-
 const current = () => brand.languages.find(({tag}) => tag === language)
+const offered = (...tags) => tags.find(tag => TAGS.includes(tag)) ?? "en"
+const hasCookie = () => /(^|; )language=/.test(document.cookie)
 
-/** The first of these that there is: the one that is named, the last one that was, the browser's. */
+// The server has matched the browser's languages, unless the cookie has told it another.
+if (!hasCookie()) kept.set("browser's language", document.documentElement.lang)
+const browserLanguage = offered(kept.get("browser's language"), document.documentElement.lang)
+
+/** The first of these that the service offers: the one that is named, the last one that was, the browser's. */
 export function speak(wanted) {
-  document.documentElement.lang = language = best([wanted, kept.get("language"), ...navigator.languages])
+  document.documentElement.lang = language = offered(wanted, kept.get("language"), browserLanguage)
   // compat isRightToLeft: the server's field, not a browser's
   document.documentElement.dir = current().isRightToLeft ? "rtl" : "ltr"
   if (wanted) kept.set("language", language)
   // The server's own pages and invoices need a cookie only where Accept-Language would mislead them.
-  const seconds = language === best(navigator.languages) ? 0 : YEAR_SECONDS
+  const seconds = language === kept.get("browser's language") ? 0 : YEAR_SECONDS
   document.cookie = `language=${language}; path=/; max-age=${seconds}; samesite=lax`
 }
+
+/** For a visitor who is not signed in. It also holds for profiles and accounts without a language. */
+export function chooseLanguage(tag) {
+  kept.set("visitor's language", tag)
+  speak(tag)
+}
+
+export const speakAs = profile => speak(profile &&
+  offered(profile.menu_language, profile.language, kept.get("visitor's language"), browserLanguage))
 
 /** Fetches an uploaded language's table. If that fails, this page is in English and the next one tries again. */
 export async function loadTexts() {
@@ -75,11 +68,14 @@ export function nameOf(type, code, inLanguage = language) {
   try { return new Intl.DisplayNames(inLanguage, {type}).of(code) } catch { return code }
 }
 
-/** Genres are editors' words; the usual ones are known. */
-export const genre = name => new Map(Object.entries({
-  Adventure: t("Adventure"), Animated: t("Animated"), Biography: t("Biography"), Comedy: t("Comedy"), Crime: t("Crime"), Documentary: t("Documentary"),
-  Family: t("Family"), Historical: t("Historical"), Romance: t("Romance"), "Science Fiction": t("Science Fiction"), War: t("War"),
-})).get(name) ?? name
+/** A text of the operator's or the editors', which has no placeholders. */
+export function ownText(text, key = text) {
+  const found = TABLES[language]?.[key]
+  return typeof found === "string" ? found : text
+}
+
+/** As in Branding/Translator.swift. */
+export const genre = name => ownText(ownText(name), `${name} (genre)`)
 
 export function length(milliseconds) {
   const minutes = Math.max(1, Math.round(milliseconds / 60_000))

@@ -105,7 +105,7 @@ async function changeLanguage(chosen) {
   const save = async ({password} = {}) => {
     await ask("PUT", `/profiles/${profile_id}`, {name, avatar_url, language: chosen, password})
     await ask("PUT", "/account/language", {language: chosen})
-    watchAs({...session.profile, language: chosen})
+    watchAs({...session.profile, language: chosen, menu_language: chosen})
     reload()
   }
   if (is_locked) formDialog(t("Language"), [h("p", t("This profile is locked with a PIN."), " ", t("For this we need the account’s password.")), passwordField(t("Account password"))], t("Save"), save)

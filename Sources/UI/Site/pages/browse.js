@@ -86,15 +86,14 @@ function grid(found, wish, set) {
 function hitCard(hit) {
   const {video_id: id, matched_episode: found} = hit
   if (!found) return card({...hit, id, artwork: hit.poster}, {words: marked(hit)})
-  const {is_available} = found, title = hit.local_title ?? hit.title
+  const {is_available} = found, {title} = hit
   return card({id, title, is_available, artwork: hit.poster,
     episode: `S${found.season_number}:E${found.episode_number} · ${title}`},
     {words: said(found.title), href: is_available && watchPath(id, found.episode_id)})
 }
 
 /** Highlights count bytes of UTF-8. */
-function marked({title, local_title, highlights}) {
-  if (local_title) return said(local_title)
+function marked({title, highlights}) {
   const bytes = new TextEncoder().encode(title), text = (from, to) => new TextDecoder().decode(bytes.slice(from, to))
   return said([text(0, highlights[0]?.start), highlights.map(({start, end}, at) => [h("mark", text(start, end)), text(end, highlights[at + 1]?.start)])])
 }

@@ -7,7 +7,7 @@ import {cancelLink, consent} from "../frame/legal.js"
 import {notice} from "../frame/notice.js"
 import {go, reload} from "../frame/router.js"
 import {signIn as enter, watchAs} from "../frame/session.js"
-import {LANGUAGES, language, speak, t} from "../frame/texts.js"
+import {chooseLanguage, language, LANGUAGES, ownText, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
 import {codeScreen} from "./device-code.js"
 
@@ -16,11 +16,11 @@ const keeping = (address, query, by) => `${address}?${queryOf({next: query.get("
 
 export function door(heading, ...content) {
   const languages = select(t("Language"), "language", Object.entries(LANGUAGES), language, chosen => {
-    speak(chosen)
+    chooseLanguage(chosen)
     reload()
   })
   return h(".door",
-    h(".pitch", h("p.lights", brand.tagline ?? t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Pause on one and continue on another."))),
+    h(".pitch", h("p.lights", brand.tagline ? ownText(brand.tagline) : t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Pause on one and continue on another."))),
     h(".panel", h("h1", heading), content, languages))
 }
 

@@ -157,7 +157,7 @@ function installBanner() {
 /** These count towards the plan's limit too. @param {import("../offline/evictions.js").Listed[]} others */
 async function otherDevices(others) {
   const lines = await Promise.all(others.map(async ({download_id, video_id, device}) => {
-    const {title} = await askFor("GET", path`/titles/${video_id}`, {fields: "title", language}).catch(() => ({}))
+    const {title} = await askFor("GET", path`/titles/${video_id}`, {fields: "title"}).catch(() => ({}))
     const item = line(said(device), said(title), button(t("Remove"), async () => {
       await ask("DELETE", `/downloads/${download_id}`)
       leave(item)

@@ -2,7 +2,7 @@ import {askFor, path} from "../frame/api.js"
 import {card, row} from "../frame/cards.js"
 import {h, icon, iconButton, said} from "../frame/dom.js"
 import {orSay, state} from "../frame/problems.js"
-import {genre, t} from "../frame/texts.js"
+import {t} from "../frame/texts.js"
 import {warmUp} from "../player/start.js"
 import {billboard, listButton} from "./billboard.js"
 import {watchCards} from "./impressions.js"
@@ -32,7 +32,7 @@ async function feature(rows, chosen) {
   const more = h("a.button.more", {href: path`/title/${id}`, "aria-label": t("More info")},
     icon("info"), h("span", t("More info")))
   const begun = named("continue_watching")?.videos.find(one => one.id === id)
-  const made = billboard(title, {level: "h2", eyebrow: from ? rowName(from) : said(chosen.label), begun, actions: [more, listButton(title)]})
+  const made = billboard(title, {level: "h2", eyebrow: said(from?.title ?? chosen.label), begun, actions: [more, listButton(title)]})
   Object.assign(made.dataset, {row: "billboard", video: id})
   return made
 }
@@ -45,16 +45,5 @@ function shelf(given, watch) {
   const page = ({videos, next_cursor}) => ({
     items: videos.map(video => watch(card(video, {action: given.id === "continue_watching" ? hide(video) : null}))), cursor: next_cursor,
   })
-  return row(given.id, rowName(given), page(given), async cursor => page(await askFor("GET", path`/home/rows/${given.id}`, {cursor})))
-}
-
-function rowName({id, title}) {
-  if (id.startsWith("collection_")) return said(title)
-  if (id.startsWith("because_you_watched_")) return t("Because You Watched: {0}", title.slice(title.indexOf(":") + 2))
-  if (id === "top_10" && title === "Top 10 Worldwide") return t("Top 10 Worldwide")
-  return {
-    continue_watching: t("Continue Watching"), top_10: t("Top 10 in Your Country"), for_you: t("Top Picks for You"), my_list: t("My List"),
-    trending_now: t("Trending Now"), new_releases: t("New Releases"), from_your_list: t("More Like Your List"),
-    leaving_soon: t("Leaving Soon"), popular: t("Popular on {service}"), coming_soon: t("Coming Soon"),
-  }[id] ?? said(genre(title))
+  return row(given.id, said(given.title), page(given), async cursor => page(await askFor("GET", path`/home/rows/${given.id}`, {cursor})))
 }

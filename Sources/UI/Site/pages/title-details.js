@@ -1,7 +1,6 @@
 // @ts-check
 // Asks for a title with one season of its episodes.
 import {askFor, path} from "../frame/api.js"
-import {language} from "../frame/texts.js"
 
 /**
  * @param {string} id An episode's ID opens its season.
@@ -11,12 +10,12 @@ import {language} from "../frame/texts.js"
 export async function titleDetails(id, {season = "current", fields} = {}) {
   const route = path`/titles/${id}`
   try {
-    return await askFor("GET", route, {season, fields, language})
+    return await askFor("GET", route, {season, fields})
   } catch (problem) {
     const {kind, status} = /** @type {{kind?: string, status?: number}} */ (problem)
     if (kind === "no-season") return titleDetails(id, {fields})
     // During an upgrade, a node of 0.5 refuses the parameter.
-    if (status === 400) return oneSeason(await askFor("GET", route, {language}), id, season)
+    if (status === 400) return oneSeason(await askFor("GET", route), id, season)
     throw problem
   }
 }

@@ -3,7 +3,7 @@ import {card, row} from "../frame/cards.js"
 import {h, said} from "../frame/dom.js"
 import {dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
-import {genre, language, nameOf, t} from "../frame/texts.js"
+import {genre, nameOf, t} from "../frame/texts.js"
 import {warmUp} from "../player/start.js"
 import {showTrailer} from "../player/trailer.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
@@ -50,20 +50,7 @@ function about({directors = [], cast = [], genres = [], synopsis = "", audio_lan
 
 async function explain({video_id}) {
   const {reasons} = await askFor("GET", path`/home/why/${video_id}`)
-  const sentences = await Promise.all(reasons.slice(0, 5).map(sentence))
+  const sentences = reasons.slice(0, 5).map(({text}) => text)
   dialog("sheet", t("Why is this here?"),
-    reasons.length ? [...new Set(sentences)].map(text => h("p", text)) : h("p", t("We didn’t pick this one for you. You found it yourself.")))
-}
-
-async function sentence({row, because_of}) {
-  if (because_of) {
-    const {title} = await askFor("GET", path`/titles/${because_of}`, {fields: "title", language})
-    return row === "from_your_list" ? t("Because “{0}” is on your list.", title) : t("Because you watched or liked “{0}”.", title)
-  }
-  if (row.startsWith("collection_")) return t("Our editors chose it.")
-  return {
-    continue_watching: t("You haven’t finished it."), my_list: t("You put it on your list."), top_10: t("It’s among the most watched."),
-    trending_now: t("It’s being watched more than usual."), new_releases: t("It’s among our newest titles."),
-    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on {service}."), coming_soon: t("This title is coming soon."),
-  }[row] ?? (row.startsWith("genre") ? t("It’s popular in its genre.") : t("It’s like what you’ve chosen before."))
+    reasons.length ? [...new Set(sentences)].map(text => h("p", {dir: "auto"}, text)) : h("p", t("We didn’t pick this one for you. You found it yourself.")))
 }

@@ -5,7 +5,7 @@ import {watchPath} from "../frame/cards.js"
 import {fill, h, iconButton, said} from "../frame/dom.js"
 import {explain, failure, orSay, state} from "../frame/problems.js"
 import {back, go} from "../frame/router.js"
-import {language, t} from "../frame/texts.js"
+import {t} from "../frame/texts.js"
 import {StoredPlayback, finishedDownload} from "../offline/stored-playback.js"
 import {castButton} from "../player/casting.js"
 import {beginFallback} from "../player/codec-fallback.js"
@@ -62,7 +62,7 @@ class Screen {
     for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, this.#wake, {signal})
     addEventListener("keydown", event => ["Escape", "MediaStop"].includes(keyName(event)) && !document.querySelector("dialog[open]") && this.leave(), {signal})
     const stored = () => finishedDownload(episode ?? id).then(download => download.name)
-    const asked = () => askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, stored)
+    const asked = () => askFor("GET", path`/titles/${id}`, {fields: "title"}).then(found => found.title ?? id, stored)
     this.name = (isDownload ? stored() : asked()).catch(() => brand.name)
     this.name.then(name => {
       fill(this.heading, said(name))
