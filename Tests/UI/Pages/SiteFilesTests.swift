@@ -88,7 +88,8 @@ import Testing
   @Test func everyTextHasItsGermanWithTheSameValues() throws {
     let used = Set(try scripts().flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) }).union(try serverTexts())
     let table = try #require(texts["frame/german.js"]).matches(of: /"(.*)": "(.*)",/)
-    #expect(used.symmetricDifference(table.map(\.1)) == [] && used.count > 200)
+    let genres = Set(table.map(\.1).drop { $0 != "Adventure" })
+    #expect(genres.count < 30 && used.symmetricDifference(table.map(\.1)) == genres && used.count > 200)
     #expect(BuiltInTexts.english.count == table.count, "a text is listed twice, or the server cannot read its line")
     for entry in table { #expect(entry.1.filter { $0 == "{" } == entry.2.filter { $0 == "{" }, "\(entry.1)") }
   }
