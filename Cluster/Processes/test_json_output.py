@@ -162,7 +162,7 @@ def operating(user, authority):
         *("upgrade check", "failures"),
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
-        *("recommend train", "recommend status", "reports take-rates", "index list"),
+        *("recommend train", "recommend status", "reports take-rates", "reports missed-searches", "index list"),
         *("snapshot take --name a", "snapshot list", "snapshot restore a marquee.profiles --as b", "snapshot clear a"),
         *("work list", "work pause recount_plays", "work resume recount_plays", "schema print marquee"),
     ):
