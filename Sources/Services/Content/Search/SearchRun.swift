@@ -237,7 +237,9 @@ struct SearchRun {
     var filter = query.filter
     filter.years = filter.years ?? years
     let filters = segments.map { SegmentFilter(filter, $0) }
-    let similar = { [words, correction] (place: Int, word: QueryWord) -> [SimilarWord] in
+    // A single word that may be misspelt describes nothing.
+    let correction = telling.count > 1 ? correction : nil
+    let similar = { [words] (place: Int, word: QueryWord) -> [SimilarWord] in
       words.words.firstIndex { $0.text == word.text }.flatMap { correction?.similar[place][$0] } ?? []
     }
     let scores = Description(telling, meanings: query.meanings)
