@@ -19,7 +19,7 @@ public struct ModelFolder: Sendable {
   public init(_ path: String) { self.path = path }
 
   /// It is looked for as the media tools are.
-  static let source = ModelSource(version: { installed.version }) { Result(catching: installed.load) }
+  static let source = ModelSource(version: { installed.version }, load: { Result(catching: installed.load) })
 
   private static var installed: ModelFolder { ModelFolder(ToolLocator.path("", name)) }
 
