@@ -71,7 +71,7 @@ enum Help {
     Group(
       title: "Customers and viewing",
       topics: [
-        Topic("account customers history", "Look up or erase an account; import from elsewhere"),
+        Topic("account customers history", "Look up or erase an account; import accounts"),
         Topic("billing", "Refunds, prices, statements and the ledger audit"),
         Topic("top quality reports", "Top titles, playback quality, monthly reports"),
         Topic("recommend experiment", "Train recommendations; run A/B tests"),
