@@ -21,7 +21,7 @@ open_results() { results=.; }
 check() { echo "$1" $(printf '%s\\n' "$@" | grep -e --part=); }
 start() { check "$@"; }
 id() { echo 0; }
-for name in await require forget finish clear_results stop_steps set_up python3 git Tools/test; do
+for name in await require forget finish clear_results stop_steps set_up fetch_search_model python3 git Tools/test; do
   eval "$name() { :; }"
 done
 """
