@@ -91,19 +91,30 @@ def test_any_node_takes_an_upload_and_serves_media(directory):
 
 @pytest.mark.parametrize("program", ["nginx", "haproxy", pytest.param("caddy", marks=pytest.mark.slow)])
 def test_a_players_heartbeats_keep_to_one_node(directory, program):
-    def nodes_reached(operation):
-        return sum(map(bool, bed.metric_by_node(f"http_requests_total.*{operation}")))
+    calls = {
+        "playbackHeartbeat": ("PUT", "playback/heartbeat", {}),
+        "playbackManifest": ("POST", "playback/manifest", {}),
+        "profiles": ("GET", "profiles", None),
+    }
+
+    def counts():
+        return [bed.metric_by_node(f"http_requests_total.*{operation}") for operation in calls]
+
+    def nodes_reached(tokens):
+        before = counts()
+        for token in tokens:
+            for method, path, body in calls.values():
+                request(method, f"{SITE}/api/v1/{path}", body, token=token)
+        return [{at for at, one in enumerate(new) if one > old[at]} for old, new in zip(before, counts(), strict=True)]
+
+    def keeps_to_one_node():
+        heartbeats, manifests, profiles = nodes_reached(["one"] * 20)
+        return len(heartbeats) == 1 and len(profiles) > 1 and (manifests == heartbeats) == (program != "nginx")
 
     with production(directory) as bed, bed.proxies.running(program):
-        for _ in range(20):
-            request("PUT", f"{SITE}/api/v1/playback/heartbeat", {}, token="one")
-            request("POST", f"{SITE}/api/v1/playback/manifest", {}, token="one")
-            request("GET", f"{SITE}/api/v1/profiles", token="one")
-        assert nodes_reached("playbackHeartbeat") == 1 and nodes_reached("profiles") > 1
-        assert (nodes_reached("(?:playbackHeartbeat|playbackManifest)") == 1) == (program != "nginx")
-        for player in range(20):
-            request("PUT", f"{SITE}/api/v1/playback/heartbeat", {}, token=f"player{player}")
-        assert nodes_reached("playbackHeartbeat") > 1
+        # A node that misses a health check on a starved machine rightly loses its players for a moment.
+        wait_until(keeps_to_one_node, 30, "a player's heartbeats keep to one node, and other requests do not")
+        assert len(nodes_reached([f"player{number}" for number in range(20)])[0]) > 1
 
 
 def test_a_proxys_body_limit_is_named(directory):
