@@ -54,7 +54,7 @@ extension Choices {
         seen.insert(Int32(number))
         continue
       }
-      guard let card = shelf.slots[number].card, let liking = taste.liking(of: one, in: card.title, shelf) else {
+      guard let card = shelf.card(ofSlot: number), let liking = taste.liking(of: one, in: card.title, shelf) else {
         continue
       }
       seen.insert(Int32(number))

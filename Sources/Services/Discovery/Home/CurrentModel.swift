@@ -49,9 +49,10 @@ final class CurrentModel {
         Self.digest(of: slot, in: slots) == (slot < digests.count ? digests[slot] : 0)
       }
       if changed?.allSatisfy(isSame) == true { return nil }
-      return Build(
-        model: Self.model(of: slots, published?.recommender),
-        digests: slots.indices.map { Self.digest(of: $0, in: slots) })
+      var model = Self.model(of: slots, published?.recommender)
+      // After each of a stream of edits, it would cost more than it saves.
+      if isOutdated { model.prepare() }
+      return Build(model: model, digests: slots.indices.map { Self.digest(of: $0, in: slots) })
     }
     checkedEpoch = epoch
     guard let build else { return }

@@ -126,7 +126,7 @@ struct RowMaker {
   /// Where the model finds too few that the viewer may play, the popular titles of the same genres follow.
   private func filled(_ picks: [Int32], like sources: [Int], where isOffered: (Int) -> Bool) -> [Int32] {
     guard picks.count < Page.rowTitles else { return picks }
-    let genres = sources.prefix(3).flatMap { shelf.slots[$0].card?.title.genres.prefix(3) ?? [] }
+    let genres = sources.prefix(3).flatMap { shelf.card(ofSlot: $0)?.title.genres.prefix(3) ?? [] }
     let others = genres.lazy.flatMap { common.row(of: $0).picks }.map(Int.init)
     return picks + others.picks(Self.rankedOfRow) { !picks.contains(Int32($0)) && isOffered($0) }
   }
@@ -141,8 +141,8 @@ struct RowMaker {
     let watched = choices.history.filter { $0.age != nil }
     let stayedWith = watched.filter { $0.weight >= Self.leastLiking }
     return (stayedWith.isEmpty ? watched.prefix(1) : stayedWith.prefix(Self.maxBecauseRows)).compactMap { one in
-      guard let title = shelf.slots[one.slot].card?.title else { return nil }
-      var row = Row(.becauseYouWatched, of: title.id, picks(like: [one.slot]))
+      guard let id = shelf.card(ofSlot: one.slot)?.title.id else { return nil }
+      var row = Row(.becauseYouWatched, of: id, picks(like: [one.slot]))
       row.cause = one.slot
       return row
     }
@@ -151,7 +151,7 @@ struct RowMaker {
   private func favouredGenres() -> [String] {
     var weights: [String: Float] = [:]
     for one in choices.history.prefix(30) + choices.listed.map({ SeenTitle(slot: $0) }) {
-      for genre in shelf.slots[one.slot].card?.title.genres ?? [] { weights[genre, default: 0] += one.weight }
+      for genre in shelf.card(ofSlot: one.slot)?.title.genres ?? [] { weights[genre, default: 0] += one.weight }
     }
     return weights.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(Self.candidateGenres).map(\.key)
   }

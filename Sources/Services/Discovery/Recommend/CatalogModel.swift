@@ -11,12 +11,16 @@ public struct CatalogModel: Sendable {
   /// For a catalogue that came all at once.
   private static let newOfOneDate = 100
   private static let maxPopular = 500
+  /// Most viewings are of so many titles. Finding their lookalikes takes about a tenth of a second.
+  private static let maxPrepared = 2000
   /// How far a title's expected audience scales what its metadata scores.
   private static let appealExponent: Float = 0.5
   private static let maxAppeal: Float = 2
 
   let recommender: Recommender
   let index: MetadataIndex
+  /// A scorer finds the others' when it needs them.
+  private(set) var lookalikes: Lookalikes
   /// By number; -1 for a title that the catalogue does not list.
   let slots: [Int32]
   /// The most watched first.
@@ -47,6 +51,7 @@ public struct CatalogModel: Sendable {
     let prominent = titles.indices.filter { titles[$0] != nil }.sorted { keys[$0] > keys[$1] }
     popular = Array(prominent.prefix { viewings[$0] > 0 }.prefix(Self.maxPopular))
     index = MetadataIndex(titles, prominent: prominent)
+    lookalikes = Lookalikes(index)
     newReleases = Self.newReleases(among: titles, now: now)
     appeal = Self.appeal(viewings, index, ignoring: newReleases)
     predecessors = Franchises.predecessors(of: titles)
@@ -56,6 +61,14 @@ public struct CatalogModel: Sendable {
     let bits = Dictionary(uniqueKeysWithValues: largest.enumerated().map { ($1.key, UInt64(1) << $0) })
     genreBits = bits
     genreMasks = titles.map { $0?.genres.reduce(0) { $0 | bits[$1, default: 0] } ?? 0 }
+  }
+
+  /// Finds the lookalikes of the most watched titles, so that the first pages need not.
+  public mutating func prepare() {
+    let viewings = recommender.popularity
+    for number in viewings.indices.sorted(by: { viewings[$0] > viewings[$1] }).prefix(Self.maxPrepared) {
+      _ = lookalikes.row(of: number)
+    }
   }
 
   func number(ofSlot slot: Int) -> Int? { slot < numbers.count && numbers[slot] >= 0 ? Int(numbers[slot]) : nil }

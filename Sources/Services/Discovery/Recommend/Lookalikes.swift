@@ -1,4 +1,4 @@
-// The titles whose metadata is most like one title's. They are found when they are first needed, and then kept.
+// The titles whose metadata is most like one title's. They are found ahead or when first needed, and then kept.
 
 struct Lookalikes {
   private static let kept = 48

@@ -30,7 +30,7 @@ public final class Scorer {
     likenesses = ScoreSheet(count: model.slots.count)
     terms = ScoreSheet(count: model.index.vectors.columnCount)
     taste = terms
-    lookalikes = Lookalikes(model.index)
+    lookalikes = model.lookalikes
     isNewRelease = Array(repeating: false, count: model.slots.count)
     for number in model.newReleases { isNewRelease[number] = true }
   }

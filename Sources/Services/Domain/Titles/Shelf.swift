@@ -80,6 +80,12 @@ public final class Shelf {
     return table[number].series
   }
 
+  /// It does not copy the slot.
+  public func card(ofSlot number: Int) -> TitleCard? {
+    slotVisits += 1
+    return table[number].card
+  }
+
   /// Itself or with its series.
   public func isDeleted(_ id: String) -> Bool {
     guard let slot = self[id] else { return false }
@@ -112,7 +118,10 @@ public final class Shelf {
 
   /// Says of titles' numbers whether the viewer is shown them now.
   public func filter(for viewer: Viewer) -> (Int) -> Bool {
-    { [slots, now = clock.wallMilliseconds] in slots[$0].isShown(to: viewer, at: now) }
+    { [self, now = clock.wallMilliseconds] number in
+      slotVisits += 1
+      return table[number].isShown(to: viewer, at: now)
+    }
   }
 
   /// For a film, or an episode within its series. A series has no video of its own.
@@ -124,7 +133,10 @@ public final class Shelf {
   /// Whether a title that is shown can be played yet: a series, once an episode can.
   /// - Parameter viewer: nil for anybody.
   public func isAvailable(_ number: Int, to viewer: Viewer? = nil) -> Bool {
-    slots.isAvailable(number, to: viewer, at: clock.wallMilliseconds)
+    // A page asks about hundreds of films, whose slots need no copy.
+    guard !table[number].hasEpisodes else { return slots.isAvailable(number, to: viewer, at: clock.wallMilliseconds) }
+    slotVisits += 1
+    return table[number].isEncoded
   }
 
   /// Whether it or one of its episodes has an encode, in whatever state.

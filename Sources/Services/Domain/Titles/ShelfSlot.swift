@@ -26,7 +26,7 @@ extension Shelf {
     public var isEpisode: Bool { series != nil }
 
     /// Whether lists show it to the viewer at a time, in milliseconds since 1970.
-    public func isShown(to viewer: Viewer, at time: Int64) -> Bool {
+    public borrowing func isShown(to viewer: Viewer, at time: Int64) -> Bool {
       isListed && WatchDecision.refusal(ofTitle: restrictions, for: viewer, at: time) == nil
     }
   }
