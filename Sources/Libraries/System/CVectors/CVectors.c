@@ -46,19 +46,34 @@ size_t cvectors_narrow(cvectors_candidate *candidates, size_t count, const int8_
                 margin);
 }
 
-FOR_EACH_PROCESSOR static void multiply(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions,
-                                        int32_t *products) {
+FOR_EACH_PROCESSOR static void compare_signs(const uint64_t *signs, size_t count, const uint64_t *query, size_t words,
+                                             uint16_t *distances) {
   for (size_t index = 0; index < count; index += 1) {
-    const int8_t *integers = vectors + index * dimensions;
-    for (size_t at = 0; at < dimensions; at += 64) __builtin_prefetch(integers + lookahead * dimensions + at);
-    int32_t sum = 0;
-#pragma clang loop vectorize_width(32) interleave_count(1)
-    for (size_t at = 0; at < dimensions; at += 1) sum += integers[at] * query[at];
-    products[index] = sum;
+    int distance = 0;
+#pragma clang loop vectorize(disable)
+    for (size_t at = 0; at < words; at += 1) distance += __builtin_popcountll(signs[index * words + at] ^ query[at]);
+    distances[index] = (uint16_t)distance;
   }
 }
 
-void cvectors_products(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions,
-                       int32_t *products) {
-  multiply(vectors, count, query, dimensions, products);
+void cvectors_distances(const uint64_t *signs, size_t count, const uint64_t *query, size_t words, uint16_t *distances) {
+  compare_signs(signs, count, query, words, distances);
+}
+
+FOR_EACH_PROCESSOR static void multiply(const int8_t *vectors, const uint32_t *indices, size_t count,
+                                        const int16_t *query, size_t dimensions, int32_t *products) {
+  for (size_t position = 0; position < count; position += 1) {
+    const int8_t *later = vectors + indices[position + 4 < count ? position + 4 : position] * dimensions;
+    for (size_t at = 0; at < dimensions; at += 64) __builtin_prefetch(later + at);
+    const int8_t *integers = vectors + indices[position] * dimensions;
+    int32_t sum = 0;
+#pragma clang loop vectorize_width(32) interleave_count(1)
+    for (size_t at = 0; at < dimensions; at += 1) sum += integers[at] * query[at];
+    products[position] = sum;
+  }
+}
+
+void cvectors_products(const int8_t *vectors, const uint32_t *indices, size_t count, const int16_t *query,
+                       size_t dimensions, int32_t *products) {
+  multiply(vectors, indices, count, query, dimensions, products);
 }

@@ -1,6 +1,7 @@
 // Nodes that share the embedding of synopses. The real model is tried in Cluster/Processes/test_search.py.
 
 import Base
+import Codec
 import Synchronization
 import TestCompany
 import TestStore
@@ -52,6 +53,21 @@ private final class WordModel: SentenceModel {
 
   private func matches(_ text: String, on node: MeaningService) throws -> Int? {
     try company.loop.run { await node.likenesses(to: text) }?.count { $0 > 0.9 }
+  }
+
+  @Test func theNearestOfManySentencesIsFoundWithItsExactCosine() {
+    func vector(_ seed: Int) -> [Int8] {
+      (0..<100).map { Int8(truncatingIfNeeded: XXH3.hash(Array("\(seed) \($0)".utf8))) / 2 }
+    }
+    var vectors = PlotVectors(dimensions: 100)
+    for number in 0..<4000 { vectors.set(vector(2 * number) + vector(2 * number + 1), of: number) }
+    vectors.set(vector(9000), of: 70)
+    for (seed, number) in [(9000, 70), (143, 71), (7999, 3999)] {
+      let query = zip(vector(seed), vector(-1)).map { $0 / 2 + $1 / 2 }
+      let exact = zip(query, vector(seed)).reduce(0) { $0 + Float($1.0) * Float($1.1) } / (400 * 400)
+      let found = vectors.likenesses(to: query)
+      #expect(found[number] == exact && found.max() == exact)
+    }
   }
 
   @Test func eachSentenceIsEmbeddedOnceAndAnEditIsFollowed() throws {

@@ -34,5 +34,9 @@ size_t cvectors_narrow(cvectors_candidate *candidates, size_t count, const int8_
                        const cvectors_rounding *roundings, const int16_t *query, size_t dimensions, double query_scale,
                        double query_rest_length, cvectors_margin margin);
 
-/// Writes the dot product of the query with each of the vectors, which lie one after another. No sum may overflow.
-void cvectors_products(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions, int32_t *products);
+/// Writes in how many bits each of the bit strings, which lie one after another, differs from the query.
+void cvectors_distances(const uint64_t *signs, size_t count, const uint64_t *query, size_t words, uint16_t *distances);
+
+/// Writes the dot product of the query with the vectors at the indices. No sum may overflow.
+void cvectors_products(const int8_t *vectors, const uint32_t *indices, size_t count, const int16_t *query,
+                       size_t dimensions, int32_t *products);
