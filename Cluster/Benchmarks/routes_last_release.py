@@ -176,7 +176,7 @@ def cold_pages(side: Side, step: int) -> tuple[Cost, Cost]:
     return median(costs[0]), median(costs[1])
 
 
-def home(sides: list[Side], _: int) -> Iterator[Bar]:
+def home(sides: list[Side], rounds: int) -> Iterator[Bar]:
     """A profile asks each node once. Its first page has no bar, since its history was written by CQL."""
     for step, case in enumerate(["the first ever", "after a viewing", "with no change"]):
         for side in sides if step == 1 else []:
@@ -193,6 +193,12 @@ def home(sides: list[Side], _: int) -> Iterator[Bar]:
         if step > 0:
             ratio = long.microseconds / usual.microseconds
             yield Bar(f"{name}, {LONG.viewings:,} viewings over {USUAL.viewings}", ratio, MAX_LONG_HISTORY_RATIO)
+
+    def cached_pages(side: Side) -> Requests:
+        return [(client, client.call("GET", "home", proof="my_list")) for client in side.usual] * REFRESHES
+
+    # It prints the costs, which have no bar.
+    list(in_turns("a cached home page", sides, rounds, cached_pages, 1))
 
 
 def refreshes(sides: list[Side], rounds: int) -> Iterator[Bar]:
