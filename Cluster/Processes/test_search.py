@@ -6,7 +6,9 @@ from urllib.parse import quote_plus
 import harness
 import pytest
 import viewers
+from account_client import ask, sign_up
 from browser import browser
+from cassandra_peer import STORE, cassandra
 from cluster import TOOLS, address, wait_until
 from customers import operate
 from test_console import PASSWORD
@@ -62,6 +64,29 @@ def test_a_model_is_installed_used_and_damaged(directory, monkeypatch):
         assert (found(ada, 3, "romance between machines"), found(ada, 3, "androids")) == ([], ["robot"])
         refused = cluster.run("tools", "install", "--search-model", "--from", installed)
         assert refused.returncode == 1 and "the pinned one is" in refused.stderr
+
+
+@pytest.mark.cassandra
+def test_nodes_share_the_vectors_through_an_external_store(directory, monkeypatch):
+    monkeypatch.setenv("XDG_DATA_HOME", str(directory))
+    with cassandra(directory) as store:
+        store.run("up", 1)
+        with harness.running_cluster(directory, 2, f"store: {{external: {{contact_points: [{STORE}]}}}}\n") as cluster:
+            operate(cluster, "schema", "apply")
+            file = directory / "films.ndjson"
+            films = [{"video_id": id, "title": f"Film {id[0]}", "synopsis": plot} for id, plot in PLOTS.items()]
+            file.write_text("".join(json.dumps(film) + "\n" for film in films))
+            operate(cluster, "import", file)
+            token = sign_up(1, "ada@example.org")[1]["access_token"]
+            profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
+            path = f"/titles?q=dangerous+fish+attacks+swimmers&profile_id={profile}"
+            cluster.marquee("tools", "install", "--search-model", "--from", MODEL)
+
+            def finds(node):
+                return [hit["video_id"] for hit in ask(node, "GET", path, token=token)[1]["titles"]] == ["shark"]
+
+            wait_until(lambda: finds(1) and finds(2), 60, "both nodes find it by meaning")
+            assert sum(cluster.metrics(node)["marquee_search_plots_embedded_total"] for node in (1, 2)) == len(PLOTS)
 
 
 def test_an_editor_makes_a_failed_search_an_alias(directory):
