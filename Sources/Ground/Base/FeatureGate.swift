@@ -4,7 +4,7 @@
 public enum FeatureGate: String, CaseIterable, Sendable {
   case stripeDifferences, refreshRetries, orderedEdits, adoptedBackups, keptRevocations, episodeLicensors
   case cachedTitleFacts, heartbeatJournals
-  case imageVersions, reportedAttempts, watchedSources, keyTiers, viewingSequences, otherNames
+  case imageVersions, reportedAttempts, watchedSources, keyTiers, viewingSequences, otherNames, news
 
   /// A level is closed once a release has had it. A new feature takes the number of `FeatureLevel.newest`.
   private var row: (level: UInt8, summary: StaticString) {
@@ -21,6 +21,7 @@ public enum FeatureGate: String, CaseIterable, Sendable {
     case .keyTiers: (6, "Titles with a key for audio and for each tier of resolution")
     case .viewingSequences: (6, "A recommender that knows what is watched next")
     case .otherNames: (6, "Titles' original titles and aliases, and artwork URLs by language")
+    case .news: (6, "News by email, reminders, and reasons for cancelling")
     case .cachedTitleFacts: (6, "Starts that take a title's rights and encode from memory")
     case .heartbeatJournals: (6, "Heartbeats that are stored in batches, and forwarded to their node")
     }

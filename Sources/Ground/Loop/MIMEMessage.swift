@@ -30,6 +30,11 @@ struct MIMEMessage {
       "Message-ID: <\(id)@\(host)>", "MIME-Version: 1.0", "",
     ]
     if !replyTo.isEmpty { headers.insert("Reply-To: \(replyTo)", at: 1) }
+    if let url = letter.unsubscribeURL {
+      headers.insert(
+        contentsOf: ["List-Unsubscribe: <\(url)>", "List-Unsubscribe-Post: List-Unsubscribe=One-Click"],
+        at: headers.count - 1)
+    }
     var bytes = Array(headers.joined(separator: "\r\n").utf8)
     guard let html = letter.html else { return bytes + Self.part(letter.text, type: "plain") }
     bytes += "Content-Type: multipart/alternative;\r\n boundary=\"=_\(id)\"\r\n\r\n".utf8

@@ -11,6 +11,8 @@ public struct Letter: Equatable, Sendable {
   public var senderName = ""
   /// An alternative to `text`.
   public var html: String?
+  /// For a mail client's own button (RFC 8058). It must not contain control characters.
+  public var unsubscribeURL: String?
 
   public init(recipient: String, subject: String, text: String) {
     self.recipient = recipient

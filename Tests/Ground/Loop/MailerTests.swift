@@ -50,6 +50,15 @@ import World
     #expect(String(decoding: message.bytes, as: UTF8.self).contains("\r\nReply-To: help@example.org\r\nTo: "))
   }
 
+  @Test func newsCanBeStoppedWithOneClick() {
+    var letter = Letter(recipient: "ada@example.org", subject: "Hello", text: "")
+    letter.unsubscribeURL = "https://tv.example.org/unsubscribe/a"
+    #expect(
+      lines(of: letter).filter { $0.hasPrefix("List-") } == [
+        "List-Unsubscribe: <https://tv.example.org/unsubscribe/a>", "List-Unsubscribe-Post: List-Unsubscribe=One-Click",
+      ])
+  }
+
   @Test func aPlainEmailIsNotEncoded() {
     let expected = [
       "From: tv@example.org", "To: ada@example.org", "Subject: Hello", "Date: Thu, 01 Jan 1970 00:00:00 +0000",
