@@ -54,14 +54,16 @@ struct PickDetails: APIObject {
   static var blank: Self { Self() }
   var progressPercent: Int?
   var positionMilliseconds: Int64?
+  var remainingMilliseconds: Int64?
   var episode: String?
   var episodeID: String?
   var rank: Int?
 
   mutating func list(_ field: inout APIFields) {
     field(
-      "progress_percent", &progressPercent, "Only in continue_watching, as are position_ms, episode and episode_id.")
+      "progress_percent", &progressPercent, "Only in continue_watching, as are the next four fields.")
     field("position_ms", &positionMilliseconds, "May lag behind a manifest's resume position.")
+    field("remaining_ms", &remainingMilliseconds, "Absent if the length is unknown.")
     field("episode", &episode, "Such as S4:E5.")
     field("episode_id", &episodeID)
     field("rank", &rank, "Only in top_10.")

@@ -45,14 +45,24 @@ extension Taste {
     }
     var row = Row(.continueWatching, [])
     for (number, resumption, _) in found.sorted(by: { $0.since > $1.since }).prefix(Row.maxTitles) {
-      let details = PickDetails(
-        progressPercent: Int((resumption.progress * 100).rounded()),
-        positionMilliseconds: resumption.positionMilliseconds, episode: resumption.episode?.label,
-        episodeID: resumption.episode?.id)
       row.picks.append(Int32(number))
-      row.details.append(details.apiMembers)
+      row.details.append(Self.details(of: resumption, in: number, for: viewer, shelf))
     }
     return row
+  }
+
+  private static func details(of resumption: Resumption, in number: Int, for viewer: Viewer, _ shelf: Shelf)
+    -> [JSON.Member]
+  {
+    let position = resumption.positionMilliseconds
+    let duration = shelf.card(ofSlot: number)?.title.duration(of: resumption.episode, shelf)
+    let details = PickDetails(
+      progressPercent: Int((resumption.progress * 100).rounded()), positionMilliseconds: position,
+      remainingMilliseconds: duration.map { max(0, $0 - position) }, episode: resumption.episode?.label,
+      episodeID: resumption.episode?.id)
+    guard let newID = shelf.newEpisode(of: number, for: viewer) else { return details.apiMembers }
+    let isBegun = resumption.episode?.id == newID && position > 0
+    return details.apiMembers + [JSON.Member(Shelf.newEpisodeKey, .bool(!isBegun))]
   }
 
   func myList(for viewer: Viewer, _ shelf: Shelf) -> Row {

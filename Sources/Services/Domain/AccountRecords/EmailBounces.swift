@@ -34,11 +34,15 @@ public struct EmailBounces {
     self.clock = clock
   }
 
-  public func bounce(of userID: UUID) async throws -> EmailBounce? {
-    let select = "SELECT bounced_at, reason FROM marquee_strong.email_bounces WHERE user_id = ?"
-    let row = try await strong.read(select, [.uuid(userID)]).first
-    return try row.map { EmailBounce(atMilliseconds: try $0.required("bounced_at"), reason: try $0.required("reason")) }
+  public static func read(_ userID: UUID) -> TableRead<EmailBounce?> {
+    TableRead("SELECT bounced_at, reason FROM marquee_strong.email_bounces WHERE user_id = ?", [.uuid(userID)]) {
+      rows throws(QueryFailure) in
+      guard let row = rows.first else { return nil }
+      return EmailBounce(atMilliseconds: try row.required("bounced_at"), reason: try row.required("reason"))
+    }
   }
+
+  public func bounce(of userID: UUID) async throws -> EmailBounce? { try await strong.read(Self.read(userID)) }
 
   /// Does nothing unless the account still has this email address.
   /// - Parameter reason: must not contain an email address. A `MailFailure` has none.

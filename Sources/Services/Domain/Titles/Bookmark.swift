@@ -32,7 +32,9 @@ extension Title {
     return Double(position) / Double(max(1, duration))
   }
 
-  private func duration(of episode: Episode?, _ shelf: Shelf) -> Int64? {
+  /// In milliseconds.
+  /// - Parameter episode: nil for a film.
+  public func duration(of episode: Episode?, _ shelf: Shelf) -> Int64? {
     shelf[episode?.id ?? id]?.durationMilliseconds ?? episode?.durationMilliseconds ?? durationMilliseconds
   }
 

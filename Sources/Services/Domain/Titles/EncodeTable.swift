@@ -58,14 +58,35 @@ public struct EncodeRow {
   }
 }
 
+/// The languages of an encode's tracks (BCP 47), without forced subtitles and tracks of unknown language.
+public final class TrackLanguages: Equatable, Sendable {
+  public let audio: [String]
+  public let subtitles: [String]
+
+  fileprivate init(_ row: EncodeRow) throws(QueryFailure) {
+    func languages(_ tracks: [JSON]) -> [String] {
+      let full = tracks.filter { $0["kind"]?.string != "forced" }
+      return Set(full.compactMap { $0["language"]?.string }).subtracting(["und"]).sorted()
+    }
+    audio = languages(try row.audioTracks)
+    subtitles = languages(try row.subtitleTracks)
+  }
+
+  public static func == (a: TrackLanguages, b: TrackLanguages) -> Bool {
+    a.audio == b.audio && a.subtitles == b.subtitles
+  }
+}
+
 /// What the shelf keeps of an encode.
 public struct EncodeSummary {
   let durationMilliseconds: Int64?
   let markers: [Marker]
+  public let languages: TrackLanguages
 
   public init(_ row: EncodeRow) throws(QueryFailure) {
     durationMilliseconds = try row.durationMilliseconds
     markers = try row.chapters.markers
+    languages = try TrackLanguages(row)
   }
 }
 
@@ -93,7 +114,7 @@ public enum EncodeTable {
   /// The columns that a read selects.
   public enum Columns: String {
     case length = "video_id, duration_ms"
-    case summary = "video_id, duration_ms, chapters"
+    case summary = "video_id, duration_ms, chapters, audio_tracks, subtitle_tracks"
     case markers = """
       job_id, duration_ms, chapters, WRITETIME(chapters) AS chapters_at, WRITETIME(dash_path) AS written_at
       """

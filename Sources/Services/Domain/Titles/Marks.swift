@@ -24,7 +24,7 @@ public struct Marks: Equatable, Sendable {
     public let videoID: String
     public fileprivate(set) var thumb: Thumb?
     public fileprivate(set) var unlistedAt: Int64?
-    fileprivate var hiddenAt: Int64?
+    public fileprivate(set) var hiddenAt: Int64?
 
     public var isEmpty: Bool { thumb == nil && unlistedAt == nil && hiddenAt == nil }
   }

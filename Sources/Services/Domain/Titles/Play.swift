@@ -21,6 +21,25 @@ public struct Play: Equatable, Sendable {
 public protocol PlayCounter: AnyObject {
   /// It may be told of a play again.
   func count(_ play: Play) async throws
+  /// The profile removes a film or a series from its history.
+  func forget(_ videoID: String, of profile: Profile) async throws
+}
+
+extension PlayCounter {
+  public func forget(_ videoID: String, of profile: Profile) async throws {}
+}
+
+/// Tells several counters in turn.
+public final class PlayCounters: PlayCounter {
+  private let counters: [any PlayCounter]
+
+  public init(_ counters: [any PlayCounter]) { self.counters = counters }
+
+  public func count(_ play: Play) async throws { for counter in counters { try await counter.count(play) } }
+
+  public func forget(_ videoID: String, of profile: Profile) async throws {
+    for counter in counters { try await counter.forget(videoID, of: profile) }
+  }
 }
 
 /// Takes the events that come with a player's heartbeat.

@@ -350,6 +350,8 @@ public final class Shelf {
   public func set(rights: TitleRights?, encode: EncodeSummary?, of id: String) {
     set(rights: rights, isEncoded: encode != nil, durationMilliseconds: encode?.durationMilliseconds, of: id)
     let markers = encode?.markers ?? []
-    if let number = numbers[id], table[number].markers != markers { table[number].markers = markers }
+    guard let number = numbers[id] else { return }
+    if table[number].markers != markers { table[number].markers = markers }
+    if table[number].languages != encode?.languages { table[number].languages = encode?.languages }
   }
 }

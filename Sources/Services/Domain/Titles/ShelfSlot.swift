@@ -12,6 +12,8 @@ extension Shelf {
     public internal(set) var durationMilliseconds: Int64?
     /// Those of its encode's chapters.
     var markers: [Marker] = []
+    /// Nil without an encode.
+    public internal(set) var languages: TrackLanguages?
     /// Nil: it may be shown everywhere.
     public var rights: TitleRights? { restrictions.rights }
     public internal(set) var restrictions = Restrictions()

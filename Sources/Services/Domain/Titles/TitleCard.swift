@@ -16,6 +16,7 @@ public struct ListedTitle<Details: APIObject>: APIListItem {
   public var artwork = ""
   public var type = ""
   public var isAvailable = false
+  public var hasNewEpisode: Bool?
   public var details = Details.blank
 
   public mutating func list(_ field: inout APIFields) {
@@ -24,6 +25,7 @@ public struct ListedTitle<Details: APIObject>: APIListItem {
     field("artwork", &artwork, "The poster's URL.")
     field("type", &type, kind: .oneOf(Title.types))
     field("is_available", &isAvailable, "Whether the title can be played yet.")
+    field(Shelf.newEpisodeKey, &hasNewEpisode, Shelf.newEpisodeNote)
     details.list(&field)
   }
 }
@@ -104,9 +106,14 @@ extension Shelf {
     for (index, (number, more)) in videos.enumerated() {
       if index > 0 { writer.uint8(UInt8(ascii: ",")) }
       let slot = slots[number]
+      // A row that knows the profile's progress has decided itself.
+      let hasBadge =
+        slot.hasEpisodes && !more.contains { $0.key == Self.newEpisodeKey }
+        && newEpisode(of: number, for: viewer) != nil
       slot.card?.write(
         to: &writer, in: language, images: images(in: slot, language: language),
-        isAvailable: isAvailable(number, to: viewer), more: more)
+        isAvailable: isAvailable(number, to: viewer),
+        more: hasBadge ? more + [JSON.Member(Self.newEpisodeKey, .bool(true))] : more)
     }
     writer.uint8(UInt8(ascii: "]"))
   }

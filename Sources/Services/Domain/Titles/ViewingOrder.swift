@@ -9,6 +9,12 @@ public struct Resumption: Equatable, Sendable {
   public var progress: Double
 }
 
+public struct AnnouncedEpisode: Equatable, Sendable {
+  public var episode: Title.Episode
+  /// Since 1970.
+  public let fromMilliseconds: Int64
+}
+
 public struct ViewingOrder {
   private let title: Title
   private let shelf: Shelf
@@ -63,6 +69,18 @@ public struct ViewingOrder {
       guard let obstacle = refusal(next.id) else { return Self.beginning(of: next) }
       // An episode that is still to come is waited for, so that nobody misses it.
       if obstacle.isTemporary { return nil }
+    }
+    return nil
+  }
+
+  /// The episode that a viewer waits for after this one, if its date is announced.
+  public func announced(after episode: Title.Episode) -> AnnouncedEpisode? {
+    for next in episodes(after: episode) {
+      let obstacle = refusal(next.id)
+      if case .scheduled(let start, isAnnounced: true) = obstacle {
+        return AnnouncedEpisode(episode: next, fromMilliseconds: start)
+      }
+      if obstacle?.isTemporary != false { break }
     }
     return nil
   }

@@ -20,6 +20,7 @@ struct Manifest: APIObject {
   var preferences: Preferences?
   var episode: Episode?
   var nextEpisode: Episode?
+  var comingEpisode: ComingEpisode?
   var markers: [Marker]?
   var ending: Ending?
   var chapters: [APIVerbatim<ListedChapter>]?
@@ -43,6 +44,7 @@ struct Manifest: APIObject {
     field("preferences", &preferences, "Those that the profile has set. Absent if they could not be read.")
     field("episode", &episode, "For a series: the episode to play.")
     field("next_episode", &nextEpisode, "The next episode, if there is one and it is playable.")
+    field("coming_episode", &comingEpisode, "In its place, the next episode if that is announced for a later date.")
     field("markers", &markers, "Sections that a player can offer to skip.")
     field("ending", &ending, "Where the title counts as watched, and where the next episode may begin.")
     field("chapters", &chapters, ListedChapter.note)
@@ -61,6 +63,9 @@ struct Manifest: APIObject {
     bookmarks.resumeMilliseconds = feature.resumeMilliseconds
     episode = feature.episode.map(listed)
     nextEpisode = feature.next.map(listed)
+    comingEpisode = feature.coming.map {
+      ComingEpisode(episode: listed($0.episode), fromMilliseconds: $0.fromMilliseconds)
+    }
     let found = feature.title.markers(of: feature.episode?.id).overriding(stored.markers)
     if !found.isEmpty { markers = found }
     ending = duration.map { Ending(markers: found, durationMilliseconds: $0) }
@@ -121,6 +126,17 @@ extension Manifest {
       field("episode_id", &id)
       field("episode", &label, "Such as S4:E5.")
       field("title", &title)
+    }
+  }
+
+  struct ComingEpisode: APIObject {
+    static var blank: Self { Self() }
+    var episode = Episode()
+    var fromMilliseconds: Int64 = 0
+
+    mutating func list(_ field: inout APIFields) {
+      episode.list(&field)
+      field("available_from_ms", &fromMilliseconds)
     }
   }
 

@@ -26,6 +26,8 @@ struct Feature: Equatable, Sendable {
   var episode: Title.Episode?
   /// Nil unless the viewer may play it.
   var next: Title.Episode?
+  /// Nil unless the viewer has to wait for it.
+  var coming: AnnouncedEpisode?
   /// 0 if the profile never began it, or has watched it to its end.
   var resumeMilliseconds: Int64 = 0
 

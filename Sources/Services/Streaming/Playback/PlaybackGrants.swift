@@ -139,6 +139,7 @@ struct PlaybackGrants {
       if shelf.isWhole {
         let regular = episode.isSpecial ? progress.latestRegular(in: series) : nil
         feature.next = order.resumption(afterFinishing: episode, regular: regular)?.episode
+        if feature.next == nil { feature.coming = order.announced(after: episode) }
       }
       do { return try grant(feature, .episode(own), facts.encode, terms) } catch let why as WatchRefusal {
         refusal = why
@@ -157,6 +158,7 @@ struct PlaybackGrants {
     var named = feature
     named.episode = feature.episode.map { shelf.translated($0, into: terms.language) }
     named.next = feature.next.map { shelf.translated($0, into: terms.language) }
+    if let coming = feature.coming { named.coming?.episode = shelf.translated(coming.episode, into: terms.language) }
     return PlaybackGrant(
       feature: named, permit: permit, viewer: terms.viewer, plan: terms.payer.entitlement,
       planEndMilliseconds: terms.payer.planEndMilliseconds, encode: encode, preferences: terms.preferences)

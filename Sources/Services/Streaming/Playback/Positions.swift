@@ -29,7 +29,7 @@ final class Positions {
   private let session: AvailableSession
   private let shelf: Shelf
   private let lengths: TitleLengths
-  private let plays: any PlayCounter
+  let plays: any PlayCounter
   private let rule: ViewingRule
   private let world: World
   private let featureLevel: () -> FeatureLevel

@@ -144,6 +144,7 @@ struct ViewingHistory {
     var episodeIDs: Set<String> = []
     if let series = shelf[videoID]?.card?.title, !series.episodes.isEmpty {
       episodeIDs = series.episodeIDs
+      try await positions.plays.forget(videoID, of: profile)
       for id in try await positions.episodes.forgetMovedEpisodes(of: series, profile.id, timestamp: timestamp) {
         positions.writer.sittings.remove(Sitting.Key(profileID: profile.id, videoID: id))
       }

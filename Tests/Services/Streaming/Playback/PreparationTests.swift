@@ -76,6 +76,19 @@ private final class OneTrack: StartDataSource {
     try company.ask(.post, "playback/manifest", #""video_id":"\#(id)","device":{"type":"web"}\#(more)"#).json
   }
 
+  @Test func theNextEpisodeIsNamedOnlyIfItsDateIsAnnounced() throws {
+    let date = company.now + 60_000
+    for isAnnounced in [false, true] {
+      company.add(title: "e2") {
+        $0.liveFromMilliseconds = date
+        $0.isAnnounced = isAnnounced
+      }
+      let manifest = try play("e1")
+      #expect(manifest?["next_episode"] == nil && (manifest?["coming_episode"] != nil) == isAnnounced)
+      #expect(manifest?["coming_episode"]?["available_from_ms"]?.integer == (isAnnounced ? date : nil))
+    }
+  }
+
   private func prepare(_ id: String = "e2") throws -> SiteAnswer {
     try company.ask(.post, "playback/preparation", #""video_id":"\#(id)","device":{"type":"web"}"#)
   }
