@@ -41,6 +41,12 @@ struct CatalogEdits {
     }
   }
 
+  /// As `commit`, but it stores nothing.
+  func preview(_ body: (CatalogTransaction) async throws -> Void) async throws {
+    try await index.knowEpisodes()
+    try await body(CatalogTransaction(store: store, editor: "", nowMilliseconds: clock.wallMilliseconds))
+  }
+
   /// It waits even if nothing differs, because the request may be the retry of one that was cut off.
   func perform(for request: WebRequest, _ body: (CatalogTransaction) async throws -> Void) async throws {
     try await commit(by: request.bearer?.subject ?? "", body)

@@ -10,6 +10,7 @@ import Web
 import World
 
 extension SearchQuery {
+  private static let orders = Order.allCases.map(\.rawValue)
   static let fields = [
     RouteField("q", .string, isRequired: false, "Words, and phrases in double quotes. Omit it to list all titles."),
     RouteField("genre", .string, isRequired: false), RouteField("type", .oneOf(Title.types), isRequired: false),
@@ -18,6 +19,8 @@ extension SearchQuery {
     RouteField("person", .string, isRequired: false, "Only titles with this cast member or director (full name)."),
     RouteField(
       "available", .boolean, isRequired: false, "true: only playable titles. false: only titles not yet playable."),
+    RouteField(
+      "sort", .oneOf(orders), isRequired: false, "Without q: the order. newest is by release year. Default: popular."),
     Cursors.field,
     RouteField("limit", .integer, isRequired: false, "Page size, 1 to 100. Default: 20."),
     RouteField("facets", .boolean, isRequired: false, "Whether to count the results by genre, decade and type."),
@@ -29,6 +32,7 @@ extension SearchQuery {
       filter: shown,
       limit: Int(try query.optional("limit")?.integer(in: 1...100) ?? 20),
       countsFacets: try query.optional("facets")?.boolean() ?? false)
+    order = Order(rawValue: try query.optional("sort")?.oneOf(Self.orders) ?? "") ?? .popular
     filter.genre = try query.optional("genre")?.text()
     filter.language = try query.optional("language")?.text()
     if let type = try query.optional("type")?.oneOf(Title.types) { filter.kind = type == "series" ? .series : .movie }
@@ -47,7 +51,8 @@ extension CatalogService: Service {
 
   public var routes: [Route] {
     let episodes = EpisodeRoutes(store: store, edits: edits, clock: world.clock)
-    return viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute] + episodes.routes
+    return viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute, BulkEditRoute(edits: edits).route]
+      + episodes.routes
   }
 
   public var gauges: [ServiceGauge] {

@@ -28,7 +28,7 @@ final class CatalogTransaction {
   private let editor: String
   let nowMilliseconds: Int64
   /// Roughly how many rows it has read or changed in series, where one title can stand for thousands.
-  private(set) var episodeCount = 0
+  private var episodeCount = 0
   let store: CatalogStore
   private var stored: [String: StoredTitle] = [:]
   private var changes: [String: Change] = [:]
@@ -46,6 +46,8 @@ final class CatalogTransaction {
   }
 
   var shelf: Shelf { store.shelf }
+  /// An edit of many titles should then take no more, so that other edits do not wait long.
+  var isFull: Bool { episodeCount > 2000 }
 
   // MARK: Reading
 

@@ -15,7 +15,7 @@ public struct Checklist: APIObject {
     var atMilliseconds: Int64?
 
     mutating func list(_ field: inout APIFields) {
-      field("name", &name, kind: .oneOf(["publication", "encode", "licence", "maturity"]))
+      field("name", &name, kind: .oneOf(["publication", "encode", "licence", "maturity", "subtitles"]))
       field("is_met", &isMet)
       field("text", &text)
       field("at_ms", &atMilliseconds, "When it will be met, if that is known.")
@@ -61,6 +61,22 @@ extension Checklist.Check {
       check.text = "It has a published encode."
     } else {
       check.text = "It has no published encode, so viewers cannot play it. Upload a source, or check its job."
+    }
+    return check
+  }
+
+  /// It is always met, since a title plays without them.
+  /// - Parameter videos: those of a film, or of a series' encoded episodes.
+  static func subtitles(of videos: [TrackLanguages]) -> Self {
+    var check = Self(name: "subtitles", isMet: true)
+    let lacking = videos.count { $0.subtitles.isEmpty }
+    let common = videos.commonSubtitles.joined(separator: ", ")
+    if lacking == videos.count {
+      check.text = "It has no subtitles or captions. It plays without them."
+    } else if lacking > 0 {
+      check.text = "\(lacking) of \(videos.count) encoded episodes have no subtitles or captions."
+    } else {
+      check.text = common.isEmpty ? "Its episodes' subtitles differ in language." : "It has subtitles in \(common)."
     }
     return check
   }
@@ -140,10 +156,12 @@ extension CatalogService {
     if publication.isMet, encodedCount > 0, !decisions.isEmpty, !decisions.contains(where: \.isPlayable) {
       publication = Checklist.Check(name: "publication", text: "None of its episodes is released here yet.")
     }
-    let checks: [Checklist.Check] = [
+    var checks: [Checklist.Check] = [
       publication, .encode(of: subject, encodedCount: encodedCount), licence,
       .maturity(of: title, episode: episode, country: country),
     ]
+    let videos = (subject.episodes.isEmpty ? [id] : title.episodes.map(\.id)).compactMap { shelf[$0]?.languages }
+    if !videos.isEmpty { checks.append(.subtitles(of: videos)) }
     return Checklist(
       videoID: title.id, isShown: checks.allSatisfy(\.isMet), isTakenDown: rights.contains { $0.takeDown != nil },
       isClosed: rights.contains(where: \.isClosed), checks: checks)

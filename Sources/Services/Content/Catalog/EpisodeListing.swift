@@ -147,6 +147,7 @@ struct EpisodeListing {
     guard decision.isPlayable else { return listed }
     listed.positionMilliseconds = progress.resumeMilliseconds
     listed.isWatched = progress.isWatched
+    if !progress.isWatched, progress.resumeMilliseconds == 0, shelf.isNew(episode: episode.id) { listed.isNew = true }
     listed.thumbnail =
       slot?.card?.title.text(in: language).artwork["thumbnail"]
       ?? shelf.images(of: episode.id, in: language).url(of: .thumbnail)

@@ -131,6 +131,7 @@ final class SearchRequests {
     add(#","poster":"#, poster)
     add(#","artwork":"#, poster)
     add(#","is_available":"#, .bool(audience.isPlayable(number)))
+    if shelf.newEpisode(of: number, for: audience.viewer) != nil { add(#","has_new_episode":"#, .bool(true)) }
     if let episode = hit.episodeID.flatMap(card.title.episode).map({ shelf.translated($0, into: language) }) {
       let isAvailable = shelf.decision(on: episode.id, for: audience.viewer).isPlayable
       add(#","matched_episode":"#, SearchPage.MatchedEpisode(episode: episode, isAvailable: isAvailable).json)

@@ -52,8 +52,6 @@ struct TitleImport {
   private static let batchTitles = 256
   /// Lines that wait to be written; the one that passes it still comes in.
   private static let batchBytes = 1 << 20
-  /// An edit takes no more lines once its series have this many episodes, so that other edits do not wait long.
-  private static let batchEpisodes = 2000
 
   let edits: CatalogEdits
   let editor: String
@@ -115,7 +113,7 @@ struct TitleImport {
   private func apply(_ lines: ArraySlice<Line>, to transaction: CatalogTransaction) async throws -> [Problem?] {
     try await transaction.load(lines.compactMap { try? $0.request.get().id })
     var outcomes: [Problem?] = []
-    for line in lines where transaction.episodeCount <= Self.batchEpisodes {
+    for line in lines where !transaction.isFull {
       do {
         var request = try line.request.get()
         request.json = renames.applied(to: request.json)

@@ -19,6 +19,8 @@ struct TitleListPage: APIObject, Sendable {
     var isClosed = false
     var isAvailable = false
     var endingWindows: [RightsWindow]?
+    var rating: String?
+    var subtitles: [String] = []
 
     mutating func list(_ field: inout APIFields) {
       field("video_id", &videoID)
@@ -30,6 +32,8 @@ struct TitleListPage: APIObject, Sendable {
       field("is_closed", &isClosed, "Its last licence window was removed. It then plays nowhere.")
       field("is_available", &isAvailable, "Whether it has a published encode.")
       field("ending_windows", &endingWindows, "With ending_within_days: those that no other window continues.")
+      field("maturity_rating", &rating)
+      field("subtitle_languages", &subtitles, "In a series, those that all its videos have.")
     }
   }
 
@@ -51,20 +55,25 @@ struct TitleListQuery: Sendable {
     var name: [UInt8]
   }
 
-  static let pageTitles = 50
-  static let fields = [
-    RouteField("q", .string, isRequired: false, "Parts of the name or the ID. Case and accents do not matter."),
-    RouteField("status", TitleStatus.apiKind(isRequest: true), isRequired: false, "Default: all but deleted."),
-    RouteField(
-      "ending_within_days", .integer, isRequired: false,
-      "Only titles and episodes with a licence that ends this soon, the first to end first. Not withdrawn ones."),
-    RouteField("offset", .integer, isRequired: false, "How many titles to skip."),
-  ]
+  private static let pageTitles = 50
+  private static let maxPageTitles = 500
+  static let fields =
+    [
+      RouteField("q", .string, isRequired: false, "Parts of the name or the ID. Case and accents do not matter."),
+      RouteField("status", TitleStatus.apiKind(isRequest: true), isRequired: false, "Default: all but deleted."),
+      RouteField(
+        "ending_within_days", .integer, isRequired: false,
+        "Only titles and episodes with a licence that ends this soon, the first to end first. Not withdrawn ones."),
+      RouteField("offset", .integer, isRequired: false, "How many titles to skip."),
+      RouteField("limit", .integer, isRequired: false, "From 1 to \(maxPageTitles). Default: \(pageTitles)."),
+    ] + TitleFilter.fields
 
   private let text: String
   private let status: TitleStatus?
   private let ending: Range<Int64>?
+  private let filter: TitleFilter
   private let offset: Int
+  private let limit: Int
   private let nowMilliseconds: Int64
 
   init(_ query: RequestValue, nowMilliseconds: Int64) throws(Problem) {
@@ -74,6 +83,8 @@ struct TitleListQuery: Sendable {
     let days = try query.optional("ending_within_days")?.integer(in: 1...366)
     ending = days.map { nowMilliseconds..<nowMilliseconds + $0 * 86_400_000 }
     offset = try query.optional("offset")?.int(in: 0...1_000_000) ?? 0
+    limit = try query.optional("limit")?.int(in: 1...Self.maxPageTitles) ?? Self.pageTitles
+    filter = try TitleFilter(query)
   }
 
   /// - Returns: the numbers of the slots that match, in order.
@@ -81,7 +92,7 @@ struct TitleListQuery: Sendable {
     let whole = foldedForSearch(text)
     let words = whole.split(separator: UInt8(ascii: " "))
     var found: [Match] = []
-    for (number, slot) in slots.enumerated() where isCandidate(slot) {
+    for (number, slot) in slots.enumerated() where isCandidate(slot) && filter.admits(slot, in: slots) {
       let name = foldedForSearch(slot.card?.title.title ?? slot.id)
       let id = words.isEmpty ? [] : foldedForSearch(slot.id)
       guard words.allSatisfy({ name.hasRun($0) || id.hasRun($0) }) else { continue }
@@ -98,15 +109,18 @@ struct TitleListQuery: Sendable {
     return found.map(\.number)
   }
 
-  func page(of numbers: [Int], in shelf: Shelf) -> TitleListPage {
-    let entries = numbers.dropFirst(offset).prefix(Self.pageTitles).map { number in
-      let slot = shelf.slots[number]
+  func page(of numbers: [Int], in slots: Shelf.Snapshot) -> TitleListPage {
+    let entries = numbers.dropFirst(offset).prefix(limit).map { number in
+      let slot = slots[number]
+      let videos = slots.videos(of: slot)
       let title = slot.card?.title
       return TitleListPage.Entry(
         videoID: slot.id, title: title?.title ?? "", type: title?.isSeries == true ? "series" : "movie",
-        year: title?.year, status: status(of: slot), isTakenDown: shelf.isTakenDownItselfOrWithSeries(slot.id),
-        isClosed: slot.rights?.isClosed == true, isAvailable: shelf.hasVideo(number),
-        endingWindows: endingWindows(of: slot))
+        year: title?.year, status: status(of: slot),
+        isTakenDown: slot.rights?.takeDown != nil || slot.series.flatMap { slots[$0].rights?.takeDown } != nil,
+        isClosed: slot.rights?.isClosed == true, isAvailable: videos.contains(where: \.isEncoded),
+        endingWindows: endingWindows(of: slot), rating: title?.rating,
+        subtitles: videos.compactMap(\.languages).commonSubtitles)
     }
     return TitleListPage(total: numbers.count, titles: entries)
   }
@@ -139,7 +153,7 @@ extension CatalogService {
   var listRoute: Route {
     Route(
       .get, "/api/v1/catalog-entries", access: .content, priority: .browsing, operation: "listTitles",
-      summary: "Finds titles in any state, \(TitleListQuery.pageTitles) per page. It may be two seconds behind.",
+      summary: "Finds titles in any state. It may be two seconds behind.",
       query: TitleListQuery.fields,
       answers: [(200, "The titles, best match first."), (503, "The catalogue is still loading, or the node is busy.")],
       result: .response(TitleListPage.self)
@@ -149,8 +163,7 @@ extension CatalogService {
       guard listsRunning < Self.maxListsRunning else { throw Problem.busy("Other searches are running.") }
       listsRunning += 1
       defer { listsRunning -= 1 }
-      let numbers = try await shelf.read(on: world.workers) { query.matches(in: $0) }
-      return WebResponse(query.page(of: numbers, in: shelf))
+      return WebResponse(try await shelf.read(on: world.workers) { query.page(of: query.matches(in: $0), in: $0) })
     }
   }
 }

@@ -68,6 +68,7 @@ struct TitlePages {
     {
       page.title.artwork[kind.rawValue] = images.url(of: kind)
     }
+    page.title.durationMilliseconds = title.durationMilliseconds ?? shelf[title.id]?.durationMilliseconds
     page.localGenres = title.genres.map(request.translator.genre)
     page.title.rating = title.ratings[viewer.region] ?? title.rating
     return page

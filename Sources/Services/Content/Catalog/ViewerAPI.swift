@@ -16,6 +16,7 @@ struct SearchPage: APIObject {
     var year: Int?
     var poster = ""
     var isAvailable = false
+    var hasNewEpisode: Bool?
     var matchedEpisode: MatchedEpisode?
     var highlights: [Highlight] = []
 
@@ -29,6 +30,7 @@ struct SearchPage: APIObject {
       field("poster", &poster, "The poster's URL.")
       field("artwork", &poster, "The same, as in other lists.")
       field("is_available", &isAvailable, "Whether the title can be played yet.")
+      field(Shelf.newEpisodeKey, &hasNewEpisode, Shelf.newEpisodeNote)
       field("matched_episode", &matchedEpisode, "Set if the series was found by this episode's name.")
       field("highlights", &highlights, "The parts of the title that match the query, as UTF-8 byte offsets.")
     }
@@ -134,6 +136,7 @@ struct TitlePage: APIObject {
     var thumbnail: String?
     var positionMilliseconds: Int64?
     var isWatched: Bool?
+    var isNew: Bool?
 
     mutating func list(_ field: inout APIFields) {
       episode.list(&field)
@@ -143,6 +146,7 @@ struct TitlePage: APIObject {
       field("thumbnail", &thumbnail, "The URL of its image.")
       field("position_ms", &positionMilliseconds, "Where it resumes.")
       field("is_watched", &isWatched)
+      field("is_new", &isNew, "True if it came out in the last 14 days, and the profile has not begun it.")
     }
   }
 

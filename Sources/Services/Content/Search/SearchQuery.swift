@@ -1,5 +1,9 @@
 /// What is searched for.
 public struct SearchQuery {
+  public enum Order: String, CaseIterable, Sendable { case popular, newest, name }
+
+  /// Only for a query without words.
+  public var order = Order.popular
   /// Words, and phrases in double quotes.
   public var text: String
   /// Whether the last word is typed to its end; if not, it may go on. A space behind it says the same.

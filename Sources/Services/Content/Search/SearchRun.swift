@@ -199,6 +199,8 @@ struct SearchRun {
   private mutating func browse(beginningWith signs: [UInt8] = []) {
     let before = foundKeys
     var selection = Selection(limit: wanted - found.count, segments: segments)
+    let order = query.text.isEmpty ? query.order : .popular
+    var alphabet = Alphabet(limit: wanted, localName: query.localName)
     for (place, live) in segments.enumerated() {
       let filter = filters[place]
       func admits(_ document: Int) -> Bool {
@@ -208,10 +210,16 @@ struct SearchRun {
       if query.countsFacets {
         counter.add((0..<live.segment.count).filter(admits).map { UInt16($0) }[...], of: live.segment, at: place)
       }
+      guard order != .name else {
+        alphabet.add(live.segment, at: place, where: admits)
+        continue
+      }
       // Ties go by ID, as the documents do. So after a score has lost once, it cannot win in this segment.
       var lost = Int32.min
       for document in 0..<live.segment.count {
-        let score = Int32(live.popularity[document]) << 16 | Int32(live.segment.facts[document].year)
+        let popularity = Int32(live.popularity[document])
+        let year = Int32(live.segment.facts[document].year)
+        let score = order == .newest ? year << 8 | popularity : popularity << 16 | year
         guard score > lost else { continue }
         let found = Found(score: score, segment: place, document: UInt16(document), reach: .names)
         if !selection.wouldTake(found) {
@@ -221,7 +229,7 @@ struct SearchRun {
         }
       }
     }
-    found += selection.finish()
+    found += selection.finish() + alphabet.first
     note(.names)
   }
 
