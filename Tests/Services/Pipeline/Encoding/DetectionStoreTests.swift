@@ -59,6 +59,18 @@ import Web
     #expect(try published().isEmpty)
   }
 
+  @Test func aNeighboursNewCutTakesNoSureMarkerAway() {
+    func intro(_ state: ListedMarker.State, in job: UUID) -> ListedMarker {
+      ListedMarker(marker: Marker(kind: "intro", fromMilliseconds: 0, toMilliseconds: 9000), state: state, jobID: job)
+    }
+    let (first, second) = (bed.newID, bed.newID)
+    let earlier = Detection(results: [intro(.detected, in: first)])
+    #expect(
+      earlier.keepingSureResults(among: [intro(.proposed, in: first)], ofEncode: first).map(\.state) == [.detected])
+    #expect(earlier.keepingSureResults(among: [], ofEncode: first).map(\.state) == [.detected])
+    #expect(earlier.keepingSureResults(among: [], ofEncode: second).isEmpty)
+  }
+
   @Test func aDismissalHoldsForLaterEncodes() throws {
     try put(.dismissed, from: 5000, in: encode())
     try put(.detected, from: 9000, in: encode())

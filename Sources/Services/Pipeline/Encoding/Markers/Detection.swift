@@ -28,6 +28,15 @@ struct Detection {
     }
   }
 
+  /// New results, with those that were sure in the same encode in place of theirs.
+  func keepingSureResults(among new: [ListedMarker], ofEncode jobID: UUID) -> [ListedMarker] {
+    let sure = (results ?? []).filter { $0.state == .detected && $0.jobID == jobID }
+    return sure + new.filter { one in !sure.contains { $0.marker.kind == one.marker.kind } }
+  }
+
+  /// It may be of an encode that has been replaced.
+  var hasProposal: Bool { markers(ofEncode: results?.first?.jobID).contains { $0.state == .proposed } }
+
   private static func areClose(_ one: Marker, _ other: Marker) -> Bool {
     abs(one.fromMilliseconds - other.fromMilliseconds) <= slackMilliseconds
       && abs(one.toMilliseconds - other.toMilliseconds) <= slackMilliseconds

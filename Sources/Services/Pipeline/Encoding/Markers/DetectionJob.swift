@@ -71,17 +71,20 @@ final class DetectionJob {
     guard let index = season.firstIndex(of: entry.videoID), try await lease.holds(.text(seriesID)),
       try await context.session.read(DetectionQueue.contains(entry.videoID))
     else { return }
+    let isReplaced = try await context.session.read(DetectionStore.read(entry.videoID)).results != nil
     try await detect(index, in: season)
-    // A season's first episodes had too few neighbours when they came.
+    // A season's first episodes had too few neighbours when they came. A replaced episode may lack the intro, and must
+    // not take it from the others.
     for other in IntroDetector.neighbours(of: index, inSeasonOf: season.count) where !queued.contains(season[other]) {
-      guard try await context.session.read(DetectionStore.read(season[other])).results != nil else { continue }
-      try await detect(other, in: season)
+      let earlier = try await context.session.read(DetectionStore.read(season[other]))
+      if earlier.results != nil { try await detect(other, in: season, keeping: isReplaced ? earlier : Detection()) }
     }
     try await context.detectionQueue.finish(entry)
   }
 
   /// Stores a result even if a neighbour cannot be read, but then throws, so that it is tried again.
-  private func detect(_ index: Int, in season: [String]) async throws {
+  /// - Parameter earlier: its sure results stay.
+  private func detect(_ index: Int, in season: [String], keeping earlier: Detection = Detection()) async throws {
     guard let own = try await fingerprinter.encode(of: season[index]) else {
       return try await context.detections.put(results: [], of: season[index])
     }
@@ -103,7 +106,8 @@ final class DetectionJob {
         toMilliseconds: Int64(section.milliseconds.upperBound))
       return ListedMarker(marker: marker, state: section.isSure ? .detected : .proposed, jobID: own.jobID)
     }
-    try await context.detections.put(results: results, of: season[index])
+    try await context.detections.put(
+      results: earlier.keepingSureResults(among: results, ofEncode: own.jobID), of: season[index])
     if let failure { throw failure }
   }
 

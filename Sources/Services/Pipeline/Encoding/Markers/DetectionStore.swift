@@ -9,20 +9,30 @@ import Web
 /// Loop-bound.
 struct DetectionStore {
   private static let maxPublishTries = 3
+  private static let select =
+    "SELECT video_id, results, intro_decision, credits_decision, problem FROM marquee.marker_detections"
 
   let session: AvailableSession
 
   static func read(_ videoID: String) -> TableRead<Detection> {
-    TableRead(
-      "SELECT results, intro_decision, credits_decision, problem FROM marquee.marker_detections WHERE video_id = ?",
-      [.text(videoID)]
-    ) { rows throws(QueryFailure) in
-      guard let row = rows.first else { return Detection() }
-      let decisions = [try json("intro_decision", in: row), try json("credits_decision", in: row)]
-      return Detection(
-        results: try json("results", in: row)?.array?.map { ListedMarker(response: $0) },
-        decisions: decisions.compactMap { $0.map { ListedMarker(response: $0) } }, problem: try row.optional("problem"))
+    TableRead(select + " WHERE video_id = ?", [.text(videoID)]) { rows throws(QueryFailure) in
+      try rows.first.map(detection) ?? Detection()
     }
+  }
+
+  /// In token order.
+  static func page(after last: String?, limit: Int) -> TableRead<[(videoID: String, detection: Detection)]> {
+    let start = last == nil ? "" : " WHERE token(video_id) > token(?)"
+    return TableRead(select + start + " LIMIT \(limit)", last.map { [.text($0)] } ?? []) { rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) in (try row.required("video_id"), try detection(in: row)) }
+    }
+  }
+
+  private static func detection(in row: ResultRow) throws(QueryFailure) -> Detection {
+    let decisions = [try json("intro_decision", in: row), try json("credits_decision", in: row)]
+    return Detection(
+      results: try json("results", in: row)?.array?.map { ListedMarker(response: $0) },
+      decisions: decisions.compactMap { $0.map { ListedMarker(response: $0) } }, problem: try row.optional("problem"))
   }
 
   private static func json(_ column: String, in row: ResultRow) throws(QueryFailure) -> JSON? {

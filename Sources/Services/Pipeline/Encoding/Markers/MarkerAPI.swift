@@ -32,6 +32,8 @@ public struct VideoMarkers: APIListItem {
   public var isQueued = false
   public var problem: String?
   public var markers: [ListedMarker] = []
+  var seriesID: String?
+  var seriesTitle: String?
 
   public mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID)
@@ -39,16 +41,22 @@ public struct VideoMarkers: APIListItem {
     field("is_queued", &isQueued, "Whether it waits for detection.")
     field("problem", &problem, "Why the last detection failed.")
     field("markers", &markers)
+    field("series_id", &seriesID, "Only in the list of proposals.")
+    field("series_title", &seriesTitle)
   }
 }
 
 public struct MarkerDecision: APIObject {
   public static var blank: Self { Self(isAccepted: false) }
   var isAccepted: Bool
+  var fromMilliseconds: Int64?
+  var toMilliseconds: Int64?
 
   public init(isAccepted: Bool) { self.isAccepted = isAccepted }
 
   public mutating func list(_ field: inout APIFields) {
     field("is_accepted", &isAccepted, "False dismisses the marker.")
+    field("from_ms", &fromMilliseconds, "Moves its start.") { try $0.integer(in: 0...1_000_000_000) }
+    field("to_ms", &toMilliseconds, "Moves its end.") { try $0.integer(in: 0...1_000_000_000) }
   }
 }

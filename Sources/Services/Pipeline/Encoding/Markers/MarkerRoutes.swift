@@ -9,6 +9,9 @@ import Web
 public struct MarkerRoutes {
   private static let path = "/api/v1/catalog/{video_id}/markers"
   private static let videosPerRead = 64
+  /// One request for proposals reads at most so many pages of so many detections.
+  private static let maxPages = 40
+  private static let pageDetections = 250
   private static let delay = "A change takes a few seconds to reach every node."
   private static let refusals = [
     (404, "There is no such title."), (503, "Too few nodes are up, or the catalogue is loading."),
@@ -27,11 +30,17 @@ public struct MarkerRoutes {
     answers: [(204, "The episodes are queued."), (400, "It has no encoded episode.")] + refusals)
   public static let decide = Operation<MarkerDecision, NoContent>(
     .put, path + "/{kind}", access: .content, name: "decideMarker",
-    summary: "Accepts or dismisses the intro or the credits that were detected in an episode.",
+    summary: "Accepts, adjusts or dismisses the intro or the credits that were detected in an episode.",
     answers: [(204, "The decision is saved."), (400, "No such marker was detected.")] + refusals)
+  private static let proposals = Operation<NoContent, APIPage<VideoMarkers>>(
+    .get, "/api/v1/marker-proposals", access: .content, name: "markerProposals",
+    summary: "Lists the episodes whose proposed intro or credits wait for an editor.", query: [Cursors.field],
+    answers: [(200, "A page, in no particular order. It may be empty although more follow."), refusals[1]],
+    priority: .browsing)
 
   var routes: [Route] {
     [
+      Self.proposals.route { request, _ in try await proposals(request.query) },
       Self.list.route { request, _ in
         let ids = try videoIDs(request)
         var videos: [VideoMarkers] = []
@@ -78,6 +87,27 @@ public struct MarkerRoutes {
     }
   }
 
+  private func proposals(_ query: RequestValue) async throws -> APIPage<VideoMarkers> {
+    let shelf = context.shelf
+    guard shelf.isWhole else { throw Shelf.notReady }
+    let cursors = Cursors(of: "marker proposals")
+    var last = try cursors.place(query)
+    var videos: [VideoMarkers] = []
+    for _ in 0..<Self.maxPages where videos.count < Self.videosPerRead {
+      let page = try await context.session.read(DetectionStore.page(after: last, limit: Self.pageDetections))
+      let waiting = page.filter { $1.hasProposal && !shelf.isDeleted($0) }.map(\.videoID)
+      for var video in try await list(waiting) {
+        video.markers.removeAll { $0.state != .proposed }
+        video.seriesID = shelf.series(of: video.videoID)
+        video.seriesTitle = video.seriesID.flatMap { shelf[$0]?.card?.title.title }
+        if video.seriesID != nil, !video.markers.isEmpty { videos.append(video) }
+      }
+      guard page.count == Self.pageDetections else { return APIPage(videos, nextCursor: nil) }
+      last = page.last?.videoID
+    }
+    return APIPage(videos, nextCursor: cursors.cursor(at: last))
+  }
+
   private func queue(_ ids: [String]) async throws {
     guard ids.contains(where: { context.shelf.series(of: $0) != nil }) else {
       throw Problem.badRequest(
@@ -97,6 +127,15 @@ public struct MarkerRoutes {
     guard var marker = markers.first(where: { $0.marker.kind == kind.rawValue }) else {
       throw Problem.badRequest(
         "Nothing was detected as its \(kind.rawValue). Give an episode's ID from the list of markers, or add a marker.")
+    }
+    marker.marker.fromMilliseconds = decision.fromMilliseconds ?? marker.marker.fromMilliseconds
+    marker.marker.toMilliseconds = decision.toMilliseconds ?? marker.marker.toMilliseconds
+    try marker.marker.validate(request.json)
+    if let end = decision.toMilliseconds, let duration = try encode?.durationMilliseconds {
+      guard marker.marker.fromMilliseconds < duration else {
+        throw request.json["from_ms"].refused("The video ends at \(duration).")
+      }
+      marker.marker.toMilliseconds = min(end, duration)
     }
     marker.state = decision.isAccepted ? .accepted : .dismissed
     try await context.detections.put(decision: marker, on: kind, of: id)
