@@ -79,13 +79,14 @@ public final class BillingService: Service {
     WebhookRoute(handler: NoticeHandler(processor: processor, comparison: processor.comparison))
   }
   private var differences: DifferenceTable { processor.comparison.differences }
+  private var reasons: ReasonTable { ReasonTable(session: store.session, clock: world.clock) }
 
   public static var settings: [any SettingsGroup.Type] { [BillingSettings.self] }
 
   public static var tables: [ServiceTable] {
     let others = [
       Prices.table, Codes.definition, LedgerSummary.table, InvoiceQueue.table, ScheduleShards.table, BillingClock.table,
-      Checkpoints.table, DifferenceTable.table, Quotas.table, BuyerTable.table,
+      Checkpoints.table, DifferenceTable.table, Quotas.table, BuyerTable.table, ReasonTable.table,
     ]
     let first = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table]
     return first + InvoiceNumbers.tables + others + TestProvider.tables
@@ -93,15 +94,17 @@ public final class BillingService: Service {
 
   public var routes: [Route] {
     let brand = options.brand
+    let saveReason = { [reasons, options] in try await reasons.save($0, of: $1, at: options.featureLevel()) }
     let groups: [[Route]] = [
-      CustomerRoutes(processor: processor, checks: checks, methods: options.settings.methods).routes,
+      CustomerRoutes(processor: processor, checks: checks, methods: options.settings.methods, saveReason: saveReason)
+        .routes,
       ReceiptRoutes(store: store, numbering: numbering, brand: brand, bearerTokens: links.tokens, world: world).routes,
-      CancellationPage(processor: processor, links: links, brand: brand).routes,
+      CancellationPage(processor: processor, links: links, brand: brand, saveReason: saveReason).routes,
       SupportRoutes(processor: processor, numbering: numbering, hasSystems: options.events != nil).routes,
       PriceRoutes(store: store, clock: world.clock).routes,
       ComparisonRoutes(comparison: comparison, differences: differences, store: store).routes,
       pause.routes,
-      [webhook.route, reports.route, SubscriptionImporter(processor: processor).route],
+      [webhook.route], reports.routes, [SubscriptionImporter(processor: processor).route],
       (options.provider as? TestProvider)?.routes ?? [],
     ]
     return groups.flatMap(\.self)
@@ -167,6 +170,7 @@ public final class BillingService: Service {
       "account": books.standing.json, "documents": books.documents.apiJSON,
       "payments": books.payments.map(\.forCustomer).apiJSON,
       "details": try await BuyerTable(session: store.session).versions(of: person.userID).apiJSON,
+      "cancellation_reasons": try await reasons.export(person.userID),
     ])
     return [JSON.Member("billing", all)]
   }
@@ -177,5 +181,6 @@ public final class BillingService: Service {
     try await processor.act(on: &record, isSettledFirst: false) { $0.erase() }
     try await BuyerTable(session: store.session).erase(userID, clock: world.clock)
     try await differences.erase(userID)
+    try await reasons.erase(userID)
   }
 }

@@ -34,6 +34,8 @@ public struct Day: Comparable, Hashable, Sendable, CustomStringConvertible {
   }
 
   public var description: String { CivilTime.dateText(days: number) }
+  /// Such as `2027-01`.
+  public var monthText: String { String(description.prefix(7)) }
   public var json: JSON { .string(description) }
   public var year: Int64 { CivilTime.date(days: number).year }
   var ofMonth: Int64 { CivilTime.date(days: number).day }

@@ -11,11 +11,15 @@ public struct MonthlyFigures: Equatable {
     case yearlyRate
     case subscribers, trials, free
     case new, imported, churned, trialsStarted, trialsConverted
+    /// The accounts that paid for the first time.
+    case joined
+    /// As `subscribers`, for those that joined in one month.
+    case cohort
   }
 
   private struct Series: Hashable {
     let measure: Measure
-    /// Empty for a count.
+    /// Empty for a count. For a cohort, the number of its month.
     let currency: String
   }
 
@@ -24,7 +28,18 @@ public struct MonthlyFigures: Equatable {
 
   public init() {}
 
-  public var currencies: [String] { Set(values.keys.map(\.currency)).filter { !$0.isEmpty }.sorted() }
+  public var currencies: [String] {
+    Set(values.keys.filter { $0.measure != .cohort }.map(\.currency)).filter { !$0.isEmpty }.sorted()
+  }
+
+  /// How many of the accounts that joined in one month were paying at the end of another.
+  public func subscribers(ofCohort joined: Int64, after month: Int64) -> Int64 {
+    level(.cohort, after: month, currency: "\(joined)")
+  }
+
+  mutating func add(_ count: Int64, toCohort joined: Int64, in month: Int64) {
+    add(count, to: .cohort, in: month, currency: "\(joined)")
+  }
 
   public func value(_ measure: Measure, in month: Int64, currency: String = "") -> Int64 {
     values[Series(measure: measure, currency: currency)]?[month] ?? 0

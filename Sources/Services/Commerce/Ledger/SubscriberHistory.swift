@@ -10,6 +10,8 @@ public struct SubscriberHistory {
   private var yearlyRate: Int64 = 0
   private var currency = ""
   private var month: Int64 = 0
+  /// The month in which it first paid.
+  private var cohort: Int64?
 
   public init(events: [Event], documents: [Document]) {
     for (index, event) in events.enumerated() {
@@ -49,6 +51,13 @@ public struct SubscriberHistory {
     if next == .trials { figures.add(1, to: .trialsStarted, in: month) }
     if next == .subscribers { figures.add(1, to: isImported ? .imported : .new, in: month) }
     if next == .subscribers, status == .trials { figures.add(1, to: .trialsConverted, in: month) }
+    if next == .subscribers, cohort == nil {
+      cohort = month
+      figures.add(1, to: .joined, in: month)
+    }
+    if let cohort, next == .subscribers || status == .subscribers {
+      figures.add(next == .subscribers ? 1 : -1, toCohort: cohort, in: month)
+    }
     if status == .subscribers {
       figures.add(1, to: .churned, in: month)
       setRate(0, in: currency)

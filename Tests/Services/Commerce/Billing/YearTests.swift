@@ -3,6 +3,7 @@
 
 import Base
 import Glibc
+import TestWeb
 import Testing
 
 /// What one customer does, and what that has to come to. Days count from 1 January 2028.
@@ -37,6 +38,15 @@ private struct Customer {
     return (month..<Self.firsts.count - 1).map {
       min(Self.firsts[$0] + start - Self.firsts[month], Self.firsts[$0 + 1] - 1)
     }
+  }
+
+  /// The days on which it is a paying subscriber.
+  var paying: Range<Int> {
+    let cancelled = wishes.first { $0.value == 3 }?.key
+    let first = periods[0]
+    // A card that lapses pays only on the day that it is given. A renewal is retried for seven days.
+    if isLapsing { return first..<(country.trial > 0 ? first : periods[1] + 7) }
+    return first..<(cancelled.flatMap { day in periods.first { $0 > day } } ?? .max)
   }
 
   /// By the ledger's accounts, once the year is over.
@@ -119,7 +129,12 @@ private struct Customer {
           : try bed.choose(["basic", "standard", "premium"][wish], as: number)
         #expect(answer.status == 200, "\(number) on day \(day): \(answer.text)")
       }
-      bed.loop.pass(.seconds(86_400))
+      // At the end of a month, the hour decides which month a change counts for.
+      let rounds = Customer.firsts.contains { (1...2).contains($0 - day) } ? 24 : 1
+      for hour in 1...rounds {
+        bed.loop.pass(.seconds(86_400 / rounds))
+        if hour < rounds, !Self.outage.contains(day), !Self.outage.contains(day + 1) { try bed.round() }
+      }
     }
     var expected: [String: [String: Int64]] = [:]
     for one in all { expected[one.country.currency, default: [:]].merge(one.balances, uniquingKeysWith: +) }
@@ -128,6 +143,24 @@ private struct Customer {
     #expect(audit.problems + audit.underWay == [])
     #expect(
       audit.balances.mapValues { $0.filter { $0.value != 0 } } == expected.mapValues { $0.filter { $0.value != 0 } })
+    try checkCohorts(of: all, in: bed)
     print("a year of \(audit.accounts) accounts: \(audit.documents) documents, \(audit.confirmed) payments")
+  }
+
+  private func checkCohorts(of all: [Customer], in bed: BillingBed) throws {
+    let report = try bed.staff(.get, "/billing/retention?from=2028-01&to=2028-12")
+    let cohorts = try #require(report.json?["cohorts"]?.array, "\(report.text)")
+    try #require(cohorts.count == 12)
+    let firsts = Customer.firsts
+    func delayed(_ day: Int) -> Int { Self.outage.contains(day) ? Self.outage.upperBound : day }
+    let spans = all.map { delayed($0.paying.lowerBound)..<delayed($0.paying.upperBound) }
+    for (month, cohort) in cohorts.enumerated() {
+      let joined = spans.filter {
+        !$0.isEmpty && (firsts[month]..<firsts[month + 1]).contains($0.lowerBound)
+      }
+      let stayed = (month..<12).map { later in Int64(joined.count { $0.contains(firsts[later + 1] - 1) }) }
+      #expect(cohort["joined"]?.integer == Int64(joined.count), "\(month)")
+      #expect(cohort["subscribers"]?.array?.prefix(12 - month).compactMap(\.integer) == stayed, "\(month)")
+    }
   }
 }

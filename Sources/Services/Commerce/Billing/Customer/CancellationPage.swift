@@ -11,6 +11,7 @@ struct CancellationPage {
   let processor: PaymentProcessor
   let links: CancellationLinks
   let brand: Brand
+  let saveReason: (CancellationReason, BillingRecord) async throws -> Void
 
   var routes: [Route] {
     let answers = [(200, "The page."), (404, "The link is invalid or has expired.")]
@@ -18,16 +19,39 @@ struct CancellationPage {
       Route(
         .get, "/cancel/{code}", access: .open, operation: "cancellationPage",
         summary: "Returns the page of an emailed cancellation link.", answers: answers, result: .html
-      ) { try await page($0, cancels: false) },
+      ) { request in
+        try await page(request) { record, t in content(record.books, t) }
+      },
       Route(
         .post, "/cancel/{code}", access: .open, operation: "cancelByLink",
         summary: "Cancels the subscription at the end of its period.", body: .binary,
         answers: answers + [(409, "A payment is in progress.")], result: .html
-      ) { try await page($0, cancels: true) },
+      ) { request in
+        try await page(request) { record, t in
+          try await Cancellation(when: .periodEnd).apply(to: &record, processor)
+          return content(record.books, t) + question(request, t)
+        }
+      },
+      Route(
+        .post, "/cancel/{code}/reason", access: .open, operation: "giveReasonByLink",
+        summary: "Stores the answer to the question that follows a cancellation.",
+        body: .form(of: CancellationReason.self), answers: answers, result: .html
+      ) { request in
+        try await page(request) { record, t in
+          // The subscription is cancelled whatever becomes of the answer.
+          guard (try? await saveReason(request.form(CancellationReason.self), record)) != nil else {
+            return content(record.books, t)
+          }
+          return content(record.books, t) + "<p>\(t("Thank you for telling us.").escapedForMarkup)</p>"
+        }
+      },
     ]
   }
 
-  private func page(_ request: WebRequest, cancels: Bool) async throws -> WebResponse {
+  /// - Parameter content: returns HTML.
+  private func page(_ request: WebRequest, content: (inout BillingRecord, Translator) async throws -> String)
+    async throws -> WebResponse
+  {
     try await brand.load()
     let t = brand.translator(for: request.head)
     do {
@@ -35,8 +59,7 @@ struct CancellationPage {
         throw Problem.notFound("The link is invalid or has expired.")
       }
       var record = try await processor.store.read(account)
-      if cancels { try await Cancellation(when: .periodEnd).apply(to: &record, processor) }
-      return brand.plainPage(content(record.books, t), t)
+      return brand.plainPage(try await content(&record, t), t)
     } catch let error where request.head.value(of: "accept")?.hasPrefix("text/html") == true {
       let status = Problem(error).status
       let invalid = t("The link is invalid or has expired. Ask for a new one.").escapedForMarkup
@@ -46,19 +69,28 @@ struct CancellationPage {
     }
   }
 
-  private func content(_ books: Books, _ t: Translator) -> String {
-    func section(_ heading: String, _ text: String) -> String {
-      "<h1>\(heading.escapedForMarkup)</h1><p>\(text.escapedForMarkup)</p>"
+  private func question(_ request: WebRequest, _ t: Translator) -> String {
+    let choices = CancellationReason.Kind.allCases.map {
+      "<label><input type=radio name=reason value=\($0.rawValue) required> \($0.words(t).escapedForMarkup)</label>"
     }
+    return """
+      <form method=post action="\((request.parameters["code"] ?? "").escapedForMarkup)/reason">
+      <h2>\(t("Will you tell us why?").escapedForMarkup)</h2>\(choices.joined())
+      <p><button>\(t("Send").escapedForMarkup)</button></p></form>
+      """
+  }
+
+  private func content(_ books: Books, _ t: Translator) -> String {
     guard let subscription = books.standing.subscription, subscription.state != .cancelled else {
-      return section(t("Your {service} subscription has ended"), t("Nothing more will be charged."))
+      return Brand.section(t("Your {service} subscription has ended"), t("Nothing more will be charged."))
     }
     let wording = BillingEmail(t: t)
     if subscription.isEnding {
-      return section(t("Your {service} subscription is cancelled"), wording.ending(lastDay: subscription.nextDay + -1))
+      return Brand.section(
+        t("Your {service} subscription is cancelled"), wording.ending(lastDay: subscription.nextDay + -1))
     }
     let terms = books.nextRenewal.map(wording.terms) ?? subscription.terms.name
-    return section(t("Cancel your subscription"), terms)
+    return Brand.section(t("Cancel your subscription"), terms)
       + "<p>\(t("You can watch for the days that you have paid for.").escapedForMarkup)</p>"
       + "<form method=post><button>\(t("Cancel the subscription").escapedForMarkup)</button></form>"
   }

@@ -17,6 +17,7 @@ struct CustomerRoutes {
   let processor: PaymentProcessor
   let checks: OrderChecks
   let methods: [Card.Kind]
+  let saveReason: (CancellationReason, BillingRecord) async throws -> Void
 
   private var store: BillingStore { processor.store }
   private var provider: any PaymentProvider { processor.provider }
@@ -44,6 +45,15 @@ struct CustomerRoutes {
         .request(Cancellation.self), worksWhilePaused: true, needsCard: false
       ) { request, record in
         try await Cancellation(request: request.json).apply(to: &record, processor)
+      },
+      Route(
+        .put, Self.root + "/subscription/cancellation-reason", access: .account, operation: "giveCancellationReason",
+        summary: "Stores why the customer has cancelled. It is optional, and replaces an answer of the same month.",
+        body: .request(CancellationReason.self),
+        answers: [(204, "It is stored."), (409, "The subscription is not cancelled.")]
+      ) { request in
+        try await saveReason(CancellationReason(request: request.json), own(request))
+        return WebResponse(204)
       },
       change(
         .post, "/subscription/withdrawal", "withdrawFromSubscription",

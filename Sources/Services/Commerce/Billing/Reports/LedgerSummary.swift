@@ -20,6 +20,8 @@ struct LedgerSummary {
     "marquee_strong.billing_figures",
     "A cache of what each account adds to the subscriber report, at one version of its billing. It may be truncated.",
     "(user_id UUID PRIMARY KEY, version BIGINT, body TEXT)")
+  /// It is added to the stored versions, so that figures with other measures are computed again.
+  private static let layout: Int64 = 1 << 48
   private static let pageAccounts = 128
   private static let accountsAtOnce = 8
 
@@ -34,7 +36,7 @@ struct LedgerSummary {
       let cached = try await cached(from: first.id, through: last.id)
       var changed: [AccountVersion] = []
       for account in accounts {
-        if let known = cached[account.id], known.version == account.version {
+        if let known = cached[account.id], known.version == account.version + Self.layout {
           total.add(known.figures)
         } else {
           changed.append(account)
@@ -75,7 +77,7 @@ struct LedgerSummary {
     let figures = try await store.figures(of: account.id)
     try await store.session.execute(
       "INSERT INTO marquee_strong.billing_figures (user_id, version, body) VALUES (?, ?, ?)",
-      [.uuid(account.id), .int(account.version), .text(figures.json.text)])
+      [.uuid(account.id), .int(account.version + Self.layout), .text(figures.json.text)])
     return figures
   }
 }

@@ -72,7 +72,7 @@ public struct SubscriberReport: APIObject {
 extension SubscriberReport.Month {
   /// - Parameter number: a `Day.monthNumber`.
   init(_ number: Int64, of figures: MonthlyFigures) {
-    month = String(Day(monthNumber: number).description.prefix(7))
+    month = Day(monthNumber: number).monthText
     subscribers = figures.level(.subscribers, after: number)
     trials = figures.level(.trials, after: number)
     free = figures.level(.free, after: number)
