@@ -25,7 +25,7 @@ public struct ReportRoute {
         "by", ViewingGrouping.apiKind(isRequest: true), isRequired: false,
         "Default: title. A statement is by licensor, title and country."),
       RouteField("licensor", .string, isRequired: false, "Only this licensor's rows. Needs by=statement."),
-      RouteField("format", .oneOf(["json", "csv"]), isRequired: false, "Default: json."), Cursors.field,
+      .reportFormat, Cursors.field,
     ],
     answers: [
       (200, "Up to 500 rows, or all of them as CSV."), (202, "The month is being counted. Ask again in a second."),
@@ -44,7 +44,7 @@ public struct ReportRoute {
     let grouping = try query.optional("by").map { try ViewingGrouping(request: $0) } ?? .title
     let licensor = try query.optional("licensor")?.text()
     guard licensor == nil || grouping == .statement else { throw query["licensor"].refused("Add by=statement.") }
-    let isCSV = try query.optional("format")?.oneOf(["json", "csv"]) == "csv"
+    let isCSV = try query.wantsCSV()
     let cursors = Cursors(of: "\(month) \(grouping.rawValue) \(licensor ?? "")")
     var report = ViewingReport(month: "\(month)", finalOn: CivilTime.dateText(days: month.closingDay))
     guard let (header, page) = try await find(cursors.place(query), in: month) else {
@@ -91,10 +91,6 @@ public struct ReportRoute {
           "Choose one licensor, or run marquee reports viewing --format csv.")
       }
     }
-    var response = WebResponse(200, contentType: "text/csv; charset=utf-8", bytes: bytes)
-    let name = "viewing-\(report.month)-\(selection.grouping.rawValue).csv"
-    response.head.add("Content-Disposition", "attachment; filename=\"\(name)\"")
-    response.head.add("Cache-Control", "no-store")
-    return response
+    return WebResponse(csv: bytes, name: "viewing-\(report.month)-\(selection.grouping.rawValue)")
   }
 }

@@ -1,4 +1,4 @@
-// Monthly reports of viewing, by which licensors are paid (Cluster/docs/reports.md).
+// Monthly reports of viewing, by which licensors are paid, and the audiences of episodes (Cluster/docs/reports.md).
 
 import Base
 import Sessions
@@ -11,6 +11,7 @@ public final class ViewingReportService: Service {
   let queue: CountQueue
   private let log: PlaybackLog
   private let offline: OfflineViewings
+  private let episodes: EpisodeReportRoute
   private let session: AvailableSession
   private let clock: any Clock
 
@@ -27,11 +28,19 @@ public final class ViewingReportService: Service {
       MonthCounter(session: session, shelf: shelf, world: world, events: events, purgedTitles: purgedTitles))
     offline = OfflineViewings(
       session: session, shelf: shelf, world: world, titles: titles, rule: rule, featureLevel: featureLevel)
+    let audiences = SlowReport(world: world) {
+      try await EpisodeAudiences.count(session, shelf, spawner: world.spawner, progress: $0)
+    }
+    episodes = EpisodeReportRoute(audiences: audiences, shelf: shelf)
   }
+
+  public func stop() { episodes.audiences.stop() }
 
   public static var tables: [ServiceTable] { [PlaybackTable.table, AudienceTable.table] + ReportStore.tables }
 
-  public var routes: [Route] { [offline.route, ReportRoute(queue: queue, store: ReportStore(session: session)).route] }
+  public var routes: [Route] {
+    [offline.route, ReportRoute(queue: queue, store: ReportStore(session: session)).route, episodes.route]
+  }
 
   public var jobs: [BackgroundJob] {
     [
