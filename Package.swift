@@ -208,7 +208,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Commerce/Billing",
     imports: [
-      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Receipts",
+      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Receipts", "Records",
       "ServicesSchema", "Sessions", "Viewers", "Web", "World",
     ], tests: ["Access", "Checkers", "Query", "TestStore", "TestStripe", "TestWeb", "TestWorld"]),
   Module(
@@ -236,6 +236,11 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Lists", imports: ["Base", "Sessions", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/News",
+    imports: [
+      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Sessions", "Titles", "Viewers", "Web", "World",
+    ], tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Events",
     imports: ["Base", "Codec", "Crypto", "Journal", "Ring", "Sessions", "Titles", "Viewers", "Web", "World"],
@@ -331,9 +336,8 @@ let modules: [Module] = [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Branding", "Canary", "Catalog",
       "CatalogFiles", "Crypto", "CustomerFiles", "Delivery", "Emails", "Encoding", "Events", "Fleet", "History",
       "Home", "Journal", "KeyServer", "Launch", "Ledger", "Licensing", "Lists", "Meaning", "Media", "MediaLibrary",
-      "MediaStore",
-      "Pages", "Playback",
-      "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports", "Web", "World",
+      "MediaStore", "News", "Pages", "Playback", "Sessions", "Slots", "Storefront", "Titles", "Training", "Viewers",
+      "ViewingReports", "Web", "World",
     ], tests: ["Access", "HTTP", "Query", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",

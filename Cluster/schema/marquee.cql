@@ -270,6 +270,30 @@ CREATE TABLE IF NOT EXISTS title_marks (profile_id UUID, video_id TEXT, thumb TE
 CREATE TABLE IF NOT EXISTS profile_changes (profile_id UUID, writer BIGINT, epoch BIGINT, kind TEXT, video_id TEXT,
   PRIMARY KEY ((profile_id), writer, epoch)) WITH default_time_to_live = 1200;
 
+-- When an account gave or withdrew its consent to news. The first row is in force.
+CREATE TABLE IF NOT EXISTS news_consents (user_id UUID, at TIMESTAMP, choice TEXT, source TEXT, PRIMARY KEY
+  ((user_id), at)) WITH CLUSTERING ORDER BY (at DESC);
+
+-- The episodes and titles that an account was emailed about, for 60 days.
+CREATE TABLE IF NOT EXISTS sent_news (user_id UUID, video_id TEXT, sent_at TIMESTAMP, PRIMARY KEY ((user_id),
+  video_id)) WITH default_time_to_live = 5184000;
+
+-- By scope: what was released in the last week, the coming titles that have reminders, and the last restore.
+CREATE TABLE IF NOT EXISTS news_releases (scope TEXT, video_id TEXT, at TIMESTAMP, is_queued BOOLEAN, PRIMARY KEY
+  ((scope), video_id));
+
+-- The topics whose followers in a shard have yet to get their news.
+CREATE TABLE IF NOT EXISTS news_walks (shard INT, topic TEXT, queued_at BIGINT, PRIMARY KEY ((shard), topic)) WITH
+  default_time_to_live = 691200 AND gc_grace_seconds = 10800;
+
+-- What a profile waits for: a series' episodes, a coming title, or a postponed email.
+CREATE TABLE IF NOT EXISTS follows (user_id UUID, profile_id UUID, topic TEXT, PRIMARY KEY ((user_id), profile_id,
+  topic));
+
+-- The same, by topic.
+CREATE TABLE IF NOT EXISTS followers (topic TEXT, shard INT, user_id UUID, profile_id UUID, PRIMARY KEY ((topic,
+  shard), user_id, profile_id));
+
 -- Player events, for a week. An event that is sent again is the same row. A shard from 64 up has one minute (shard %
 -- 64) of some playbacks. A lower one has a whole hour of some titles, regions and devices.
 CREATE TABLE IF NOT EXISTS playback_events (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT,

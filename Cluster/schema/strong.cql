@@ -111,6 +111,9 @@ CREATE TABLE IF NOT EXISTS edit_parts (edit_id UUID, part INT, content BLOB, PRI
 CREATE TABLE IF NOT EXISTS edges (scope TEXT, name TEXT, record TEXT, key TEXT, is_draining BOOLEAN, version BIGINT
   STATIC, changes BLOB STATIC, PRIMARY KEY ((scope), name));
 
+-- The lease of the node that sends a shard's news.
+CREATE TABLE IF NOT EXISTS news_leases (shard INT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP);
+
 -- The published recommender and its number of parts, and the lease of the node that trains the next one, not before
 -- rests_until. report is JSON: its training data and quality.
 CREATE TABLE IF NOT EXISTS recommenders (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP,
@@ -178,6 +181,10 @@ CREATE TABLE IF NOT EXISTS billing_quotas (subject TEXT, uses BIGINT STATIC, hol
 -- What a customer wants on their invoices, as JSON, from the account's document first_document on.
 CREATE TABLE IF NOT EXISTS billing_buyers (user_id UUID, first_document BIGINT, body TEXT, PRIMARY KEY ((user_id),
   first_document));
+
+-- What a customer answered after cancelling, once a month. month counts from January of the year 0.
+CREATE TABLE IF NOT EXISTS cancellation_reasons (user_id UUID, month INT, reason TEXT, comment TEXT, PRIMARY KEY
+  ((user_id), month));
 
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));

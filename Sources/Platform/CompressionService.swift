@@ -18,7 +18,7 @@ final class CompressionService: Service {
   ]
   private static let forOperators = [
     "licences", "edges", "delivery", "experiments", "chart", "quality", "viewingReport", "subscriberReport", "jobs",
-    "legalText", "languageTemplate", "attempts",
+    "legalText", "languageTemplate", "attempts", "episodeReport", "retentionReport",
   ]
 
   func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {

@@ -27,6 +27,7 @@ import Meaning
 import Media
 import MediaLibrary
 import MediaStore
+import News
 import Pages
 import Playback
 import Sessions
@@ -88,6 +89,7 @@ struct Module {
       Module(ListService.self) {
         ListService(session: $0.session, shelf: $0.shelf, world: $0.world, titles: $0.catalog)
       },
+      Module(NewsService.self) { $0.news },
       Module(EventService.self) { $0.events },
       Module(AttemptService.self) { $0.events.attempts },
       Module(ViewingReportService.self) {
@@ -111,7 +113,8 @@ struct Module {
       Module(PageService.self) { made in
         PageService(
           brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
-          edges: made.cacheOrigins, publicPage: made.storefront.page, sellsPlans: made.billing != nil)
+          edges: made.cacheOrigins, publicPage: made.storefront.page,
+          offers: SiteOffers(sellsPlans: made.billing != nil, sendsNews: made.news.canSend))
       },
       Module(LaunchService.self) { $0.launch },
       Module(CanaryService.self) { $0.canary },
@@ -294,6 +297,13 @@ final class Assembly {
       sources, session: session, shelf: shelf, brand: brand, clock: world.clock, edges: cacheOrigins)
   }()
 
+  fileprivate lazy var news = NewsService(
+    session: session.acting(for: .service("news")), shelf: shelf, world: world, brand: brand, post: post,
+    bearerTokens: bearerTokens, seller: billing?.seller, withholdsPlans: host.settings.withholdsPlans,
+    historyDays: host.settings[PlaybackSettings.self].viewingHistoryDays,
+    holder: host.hostID.description, logger: host.log, featureLevel: { [host] in host.featureLevel },
+    isPaused: { [billing] in try await billing?.isEmailPaused() ?? false })
+
   fileprivate var events: EventService { eventsAndFleet.events }
   fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)
   fileprivate lazy var viewingRule = ViewingRule(
@@ -358,7 +368,8 @@ final class Assembly {
     return PlaybackService(
       session: session, world: world, origins: origins, signer: signer, shelf: shelf, titles: catalog,
       version: catalogVersion, streams: streams, journal: journal,
-      downloads: downloads, plays: events, rule: viewingRule, events: events, seller: billing?.seller,
+      downloads: downloads, plays: PlayCounters([events, news]), rule: viewingRule, events: events,
+      seller: billing?.seller,
       withholdsPlans: host.settings.withholdsPlans, edges: fleet, startData: delivery.startData,
       heldEncode: encoding.heldEncode,
       featureLevel: { [host] in host.featureLevel }, recorder: playbackLog, attempts: events.attempts,

@@ -23,13 +23,12 @@ public final class PageService: Service {
   ///   - nodes: `host:port` of each member.
   ///   - edges: the origins of the edges that a client may be given, the nearest first.
   ///   - publicPage: what a visitor sees of the home page or of a title; nil for the sign-in form.
-  ///   - sellsPlans: whether the pages link to the cancellation page.
   public init(
     brand: Brand, nodes: @escaping () -> [String], edges: @escaping (_ client: String) -> [String],
-    publicPage: @escaping (WebRequest) async -> PublicPage?, sellsPlans: Bool
+    publicPage: @escaping (WebRequest) async -> PublicPage?, offers: SiteOffers
   ) {
     self.brand = brand
-    documents = ViewerDocuments(brand, sellsPlans: sellsPlans)
+    documents = ViewerDocuments(brand, offers: offers)
     self.nodes = nodes
     self.edges = edges
     self.publicPage = publicPage

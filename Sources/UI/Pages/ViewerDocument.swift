@@ -13,15 +13,15 @@ struct ViewerDocument {
   /// The placeholders that do not depend on the request.
   private let values: [String: String]
 
-  init(_ brand: Brand, _ t: Translator, sellsPlans: Bool) {
+  init(_ brand: Brand, _ t: Translator, offers: SiteOffers) {
     name = brand.identity.name.escapedForMarkup
     signIn = t("Sign in").escapedForMarkup
     let needsScripts = t("{service} needs JavaScript. Allow it, and load this page again.").escapedForMarkup
     var links = LegalPage.allCases.filter { brand.legalVersions[$0.rawValue] != nil }.map {
       #"<a href="\#($0.path)">\#($0.title(t).escapedForMarkup)</a>"#
     }
-    if sellsPlans { links.append(#"<a href="/cancel">\#(t("Cancel a subscription").escapedForMarkup)</a>"#) }
-    let settings = Self.settings(of: brand, sellsPlans: sellsPlans)
+    if offers.sellsPlans { links.append(#"<a href="/cancel">\#(t("Cancel a subscription").escapedForMarkup)</a>"#) }
+    let settings = Self.settings(of: brand, offers: offers)
     values = [
       "language": t.htmlAttributes, "title": name, "brand": settings.text.escapedForMarkup,
       "links": Self.links(to: brand.assets), "home": Self.homeLink(brand.identity), "footer": links.joined(),
@@ -59,7 +59,7 @@ struct ViewerDocument {
   }
 
   /// For frame/brand.js.
-  private static func settings(of brand: Brand, sellsPlans: Bool) -> JSON {
+  private static func settings(of brand: Brand, offers: SiteOffers) -> JSON {
     let identity = brand.identity
     let languages = brand.languages.map { tag -> JSON in
       .present([
@@ -70,7 +70,7 @@ struct ViewerDocument {
     return .present([
       "name": .string(identity.name), "fileName": .string(identity.fileName),
       "tagline": identity.tagline.map(JSON.string), "legal": brand.legalVersions.apiJSON,
-      "languages": .array(languages), "sellsPlans": .bool(sellsPlans),
+      "languages": .array(languages), "sellsPlans": .bool(offers.sellsPlans), "sendsNews": .bool(offers.sendsNews),
     ])
   }
 
@@ -91,16 +91,27 @@ struct ViewerDocument {
   }
 }
 
+/// The optional services that the pages mention.
+public struct SiteOffers {
+  let sellsPlans: Bool
+  let sendsNews: Bool
+
+  public init(sellsPlans: Bool, sendsNews: Bool) {
+    self.sellsPlans = sellsPlans
+    self.sendsNews = sendsNews
+  }
+}
+
 /// Keeps each language's document until the brand changes. Loop-bound.
 final class ViewerDocuments {
   private let brand: Brand
-  private let sellsPlans: Bool
+  private let offers: SiteOffers
   private var version: Int64 = 0
   private var documents: [String: ViewerDocument] = [:]
 
-  init(_ brand: Brand, sellsPlans: Bool) {
+  init(_ brand: Brand, offers: SiteOffers) {
     self.brand = brand
-    self.sellsPlans = sellsPlans
+    self.offers = offers
   }
 
   func document(in language: String) -> ViewerDocument {
@@ -108,7 +119,7 @@ final class ViewerDocuments {
     version = brand.version
     if let known = documents[language] { return known }
     let translator = brand.translator(for: language)
-    let document = ViewerDocument(brand, translator, sellsPlans: sellsPlans)
+    let document = ViewerDocument(brand, translator, offers: offers)
     documents[translator.language] = document
     return document
   }

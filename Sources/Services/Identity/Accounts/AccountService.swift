@@ -73,8 +73,7 @@ public final class AccountService: Service {
     let requests = EmailRequestRoutes(changes: changes, addresses: addresses, throttle: throttle, outbox: outbox)
     let change = EmailChangeRoutes(
       changes: changes, addresses: addresses, passwords: passwords, codes: codes, throttle: throttle, outbox: outbox)
-    let customers = CustomerList(
-      available: available, addresses: addresses, personalData: personalData, seller: seller, spawner: world.spawner)
+    let customers = CustomerList(available: available, addresses: addresses, seller: seller, spawner: world.spawner)
     let customerImport = CustomerImport(
       store: store, addresses: addresses, queue: queue, seller: seller, freePlan: freePlan, sendsEmail: post != nil)
     let slots = SlotRoutes(streams: streams, downloads: downloads)

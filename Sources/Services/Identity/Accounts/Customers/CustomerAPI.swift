@@ -21,6 +21,7 @@ public struct Customer: APIListItem {
   var currency: String?
   var interval: String?
   var details = AccountDetails()
+  var newsConsentMilliseconds: Int64?
 
   public mutating func list(_ field: inout APIFields) {
     field("email", &email)
@@ -36,6 +37,7 @@ public struct Customer: APIListItem {
     field("currency", &currency)
     field("interval", &interval)
     details.list(&field)
+    field("news_consent_at_ms", &newsConsentMilliseconds, "When it agreed to news by email. Absent without consent.")
   }
 }
 

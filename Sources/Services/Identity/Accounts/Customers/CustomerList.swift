@@ -37,12 +37,11 @@ struct CustomerList {
   private static let scannedRows = 2000
   private static let columns = [
     "email", "country", "language", "plan", "status", "paid_until", "stripe_customer", "user_id", "created_at",
-    "terms_version", "privacy_version", "amount", "currency", "interval",
+    "terms_version", "privacy_version", "amount", "currency", "interval", "news_consent_at",
   ]
 
   let available: AvailableSession
   let addresses: EmailDirectory
-  let personalData: PersonalData
   let seller: (any PlanSeller)?
   let spawner: Spawner
 
@@ -61,15 +60,17 @@ struct CustomerList {
   }
 
   private static func row(_ customer: Customer) -> String {
+    func time(_ milliseconds: Int64?) -> String? {
+      milliseconds.map { CivilTime.timestampText(milliseconds: $0, separator: "T") }
+    }
     let texts = [
       customer.email, customer.country, customer.details.language, customer.plan, customer.status, customer.paidUntil,
-      customer.stripeCustomer, "\(customer.userID)",
-      customer.createdMilliseconds.map { CivilTime.timestampText(milliseconds: $0, separator: "T") },
+      customer.stripeCustomer, "\(customer.userID)", time(customer.createdMilliseconds),
     ]
     let accepted = customer.details.accepted ?? [:]
-    let price = [customer.amount, customer.currency, customer.interval]
+    let rest = [customer.amount, customer.currency, customer.interval, time(customer.newsConsentMilliseconds)]
     return CSVWriter.row(
-      texts.map(\.apiJSON) + [accepted["terms"].apiJSON, accepted["privacy"].apiJSON] + price.map(\.apiJSON))
+      texts.map(\.apiJSON) + [accepted["terms"].apiJSON, accepted["privacy"].apiJSON] + rest.map(\.apiJSON))
   }
 
   private func page(_ query: RequestValue, limit: Int) async throws -> APIPage<Customer> {
@@ -103,10 +104,11 @@ struct CustomerList {
   }
 
   private func customer(_ userID: UUID, _ user: UserRow) async throws -> Customer {
+    let (details, consent) = try await available.read(AccountDetails.of(userID), NewsConsent.givenAt(by: userID))
     var customer = Customer(
       email: try user.email ?? "", userID: userID, country: try user.country,
       createdMilliseconds: try user.createdAtMilliseconds, plan: try user.subscription,
-      details: try await personalData.details(of: userID))
+      details: details, newsConsentMilliseconds: consent)
     guard let subscription = try await seller?.subscription(of: userID) else { return customer }
     customer.stripeCustomer = subscription.customerID
     guard !subscription.state.isEmpty else { return customer }
