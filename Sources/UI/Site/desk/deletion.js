@@ -9,9 +9,10 @@ import {button, moment, path, prompt, section} from "./parts.js"
 const route = id => path`/api/v1/catalog/${id}/deletion`
 const showAgain = () => go(location.pathname + location.search, {isRedirect: true})
 
-/** @param {string} id @param {boolean} isSeries */
-export const deleteButton = (id, isSeries) => button("Delete", id, () => prompt(`Delete ${id}`,
-  h("p", `It is hidden at once${isSeries ? ", with all its episodes" : ""}.`,
+/** @param {string} id @param {import("../staff/api.js").Json} title As it is saved. */
+export const deleteButton = (id, title) => button("Delete", id, () => prompt(`Delete “${title.title ?? id}”`,
+  h("p", "Its ID is ", h("code", id), ".",
+    ` It is hidden at once${title.type === "series" ? ", with all its episodes" : ""}.`,
     " You can undo that for 7 days. Then its entry and its media are removed. Reports keep its minutes."),
   "Delete it", () => ask("PUT", route(id)).then(showAgain), {isDanger: true}))
 

@@ -20,6 +20,8 @@ const POSTER_SHAPE = 2 / 3
 export class Video {
   #chooser = h("div")
   #facts = h(".stack")
+  /** Below the preview, for another panel's controls. */
+  tools = h(".stack")
   #jobs = new Feed("/api/v1/encodes", 3)
   /** The published one. @type {Json | undefined} */
   #encoding
@@ -33,7 +35,7 @@ export class Video {
     this.signal = signal
     this.id = titleID
     this.preview = new Preview(signal)
-    this.element = section("Video", this.#chooser, this.preview.element, this.#facts)
+    this.element = section("Video", this.#chooser, this.preview.element, this.tools, this.#facts)
     this.tracks = new Tracks(() => this.id, () => this.#jobs.refresh(), signal)
     this.#jobs.run(signal, () => this.#update(signal))
   }

@@ -1,9 +1,10 @@
 // @ts-check
 // What the reports share: waiting for a count, CSV downloads, and formats.
-import {h, pause} from "../frame/dom.js"
+import {fill, h, pause} from "../frame/dom.js"
 import {select} from "../frame/forms.js"
-import {exchange, read} from "../staff/api.js"
-import {button, query} from "./parts.js"
+import {exchange, read, unlessMissing} from "../staff/api.js"
+import {hint} from "../staff/parts.js"
+import {button, loaded, query} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -54,3 +55,25 @@ export const csvButton = (verb, name, route, values, signal) => button(verb, nam
   h("a", {href, download: `${name}.csv`}).click()
   setTimeout(() => URL.revokeObjectURL(href), 60_000)
 })
+
+/**
+ * One of billing's reports, for the months that the reader chooses.
+ * @param {string} route @param {string} name The file's. @param {AbortSignal} signal
+ * @param {(report: Json, download: HTMLElement) => unknown} draw
+ */
+export function billingReport(route, name, signal, draw) {
+  const period = {from: monthsAgo(11), to: monthsAgo(0)}
+  const content = h("div")
+  /** @param {Json} change */
+  function show(change) {
+    const {from, to} = Object.assign(period, change)
+    fill(content, loaded(async () => {
+      const report = await fetchReport(route, {from, to}, signal).catch(unlessMissing)
+      if (!report) return hint("This cluster has no payment provider, so it has no subscribers to report.")
+      return draw(report, csvButton("Download CSV", `${name} ${from} to ${to}`, route, {from, to}, signal))
+    }))
+  }
+  show({})
+  return [h(".pair.report-options", monthField("From", period.from, from => show({from})),
+    monthField("To", period.to, to => show({to}))), content]
+}

@@ -1,16 +1,21 @@
 // @ts-check
 // The operator's reports.
 import {h} from "../frame/dom.js"
-import {page, parameter} from "./parts.js"
+import {episodeReport} from "./episode-report.js"
+import {capitalized, page, parameter} from "./parts.js"
+import {cancellationReport, retentionReport} from "./retention-report.js"
 import {subscriberReport} from "./subscriber-report.js"
 import {viewingReport} from "./viewing-report.js"
 
+const REPORTS = Object.entries({
+  viewing: viewingReport, episodes: episodeReport, subscribers: subscriberReport, retention: retentionReport,
+  cancellations: cancellationReport,
+})
+
 /** @param {AbortSignal} signal */
 export function reportsScreen(signal) {
-  const isViewing = parameter("of") !== "subscribers"
-  /** @param {string} name @param {boolean} isShown */
-  const link = (name, isShown) => h(`a.button.small${isShown ? ".primary" : ""}`,
-    {href: `/desk/reports?of=${name.toLowerCase()}`, "aria-current": isShown && "page"}, name)
-  return page("Reports", [link("Viewing", isViewing), link("Subscribers", !isViewing)],
-    h(".stack.report", isViewing ? viewingReport(signal) : subscriberReport(signal)))
+  const [shown, show] = REPORTS.find(([name]) => name === parameter("of")) ?? REPORTS[0]
+  const links = REPORTS.map(([name]) => h(`a.button.small${name === shown ? ".primary" : ""}`,
+    {href: `/desk/reports?of=${name}`, "aria-current": name === shown && "page"}, capitalized(name)))
+  return page("Reports", links, h(".stack.report", show(signal)))
 }

@@ -3,8 +3,10 @@
 import {h} from "../frame/dom.js"
 import {field, select} from "../frame/forms.js"
 import {ask, Refusal} from "../staff/api.js"
+import {Feed} from "../staff/live.js"
 import {column, hint, table} from "../staff/parts.js"
-import {button, livePanel, moment, path, prompt, titleBadge} from "./parts.js"
+import {isOver} from "./inbox.js"
+import {button, capitalized, jobLink, livePanel, moment, path, prompt, titleBadge} from "./parts.js"
 import {label, release, releaseFields} from "./release.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -12,12 +14,19 @@ import {label, release, releaseFields} from "./release.js"
 /** @param {string} id @param {AbortSignal} signal */
 export function schedule(id, signal) {
   const route = path`/api/v1/catalog/${id}/episodes`
+  const jobs = new Feed("/api/v1/encodes", 5)
   /** @param {Json} one */
   const name = one => h("a.link.clipped", {href: path`/desk/title?id=${one.episode_id}&series=${id}`}, one.title)
   /** @param {Json} one */
-  const video = one => one.has_video ? "Encoded"
-    : h("a.link", {href: path`/desk/upload?id=${one.episode_id}`, "aria-label": `Upload ${label(one)}`}, "Upload")
-  const panel = livePanel("Episodes and releases", route, 5, ({episodes}) => [
+  function video(one) {
+    /** @type {Json | undefined} */
+    const job = jobs.value?.jobs.find((/** @type {Json} */ {video_id}) => video_id === one.episode_id)
+    if (job && !isOver(job)) return jobLink(job, `Encoding, ${job.progress_percent}%`)
+    if (one.has_video || job?.state === "published") return "Encoded"
+    if (job && job.state !== "cancelled") return jobLink(job, capitalized(job.state))
+    return h("a.link", {href: path`/desk/upload?id=${one.episode_id}`, "aria-label": `Upload ${label(one)}`}, "Upload")
+  }
+  const panel = livePanel("Episodes and releases", route, 30, ({episodes}) => [
     table("Releases", [
       column("Episode", label), column("Name", name),
       column("State", titleBadge),
@@ -27,6 +36,7 @@ export function schedule(id, signal) {
     h(".actions", h("a.button.small", {href: path`/desk/upload?series=${id}`}, "Upload episodes"),
       episodes.length > 0 && button("Release a season", "", () => releaseSeason(route, panel.refresh))),
   ], signal)
+  jobs.run(signal, panel.refresh)
   panel.element.classList.add("schedule")
   return panel
 }

@@ -1,15 +1,13 @@
 // @ts-check
 // Subscribers, trials, churn and revenue by month.
-import {fill, h} from "../frame/dom.js"
-import {unlessMissing} from "../staff/api.js"
-import {column, hint, numberColumn, table, tile} from "../staff/parts.js"
+import {h} from "../frame/dom.js"
+import {column, numberColumn, table, tile} from "../staff/parts.js"
 import {barChart} from "./bar-chart.js"
-import {capitalized, loaded, section} from "./parts.js"
-import {csvButton, fetchReport, monthField, monthName, monthsAgo, number, percent} from "./report-parts.js"
+import {capitalized, section} from "./parts.js"
+import {billingReport, monthName, number, percent} from "./report-parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
-const ROUTE = "/billing/report"
 const COUNTS = ["subscribers", "trials", "free", "new", "imported", "churned"]
 
 /** @param {Json} sums One currency's. @param {string} figure */
@@ -17,24 +15,10 @@ const amount = (sums, figure) =>
   (sums[figure] / sums.unit).toLocaleString("en", {minimumFractionDigits: Math.round(Math.log10(sums.unit))})
 
 /** @param {AbortSignal} signal */
-export function subscriberReport(signal) {
-  const period = {from: monthsAgo(11), to: monthsAgo(0)}
-  const content = h("div")
-  /** @param {Json} change */
-  function show(change) {
-    const {from, to} = Object.assign(period, change)
-    fill(content, loaded(async () => {
-      const report = await fetchReport(ROUTE, {from, to}, signal).catch(unlessMissing)
-      if (!report) return hint("This cluster has no payment provider, so it has no subscribers to report.")
-      const download = csvButton("Download CSV", `subscribers ${from} to ${to}`, ROUTE, {from, to}, signal)
-      return [tiles(report.months.at(-1)), charts(report.months),
-        h("section.panel", h(".heading", h("h2", "By month"), download), monthTable(report.months))]
-    }))
-  }
-  show({})
-  return [h(".pair.report-options", monthField("From", period.from, from => show({from})),
-    monthField("To", period.to, to => show({to}))), content]
-}
+export const subscriberReport = signal => billingReport("/billing/report", "subscribers", signal, ({months}, download) => [
+  tiles(months.at(-1)), charts(months),
+  h("section.panel", h(".heading", h("h2", "By month"), download), monthTable(months)),
+])
 
 /** @param {Json} month */
 const tiles = month => h("dl.tiles",

@@ -17,6 +17,7 @@ import {
   TIME_ZONE, titleBadge, titleLink,
 } from "./parts.js"
 import {schedule} from "./schedule.js"
+import {TitleLayout} from "./title-layout.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -36,7 +37,11 @@ export function titleScreen(signal) {
   return h(".page", h(".heading", heading, state), loaded(async () => {
     if (NO_IDS.includes(id.trim())) throw new Refusal(400, `A title cannot have the ID “${id}”.`)
     const deleted = await deletedPanel(id)
-    if (deleted) return deleted
+    if (deleted) {
+      fill(heading, (await ask("GET", path`/api/v1/catalog/${id}`).catch(unlessMissing))?.title ?? id)
+      fill(state, h("code.clipped", id))
+      return deleted
+    }
     const owner = (await ask("GET", path`/api/v1/catalog/${id}/checklist?plan=basic`).catch(unlessMissing))?.video_id
     if (owner && owner !== id && owner !== parameter("series") && !signal.aborted) {
       return go(path`/desk/title?id=${id}&series=${owner}`, {isRedirect: true})
@@ -52,15 +57,10 @@ export function titleScreen(signal) {
 class Editor {
   /** Empty unless this is an episode's own page. */
   #seriesID = parameter("series")
-  #schedule = h(".stack")
+  #layout = new TitleLayout()
   #announce = checkbox("Show its name and date before then", "is_announced")
   #badge = h("span")
   #rights = {is_taken_down: false, is_closed: false}
-  #form = h(".stack")
-  #lists = h(".stack")
-  #episodes = h(".stack")
-  #belowForm = h(".stack")
-  #side = h(".stack")
   #publication = h(".stack")
   #saveBar = h(".save-bar", {role: "region", "aria-label": "Unsaved changes"})
   #alert = h("p.alert", {role: "alert"})
@@ -83,26 +83,28 @@ class Editor {
     this.state = state
     this.signal = signal
     draft.onChange = () => this.#drawSaveBar()
-    this.element = [this.#schedule, h(".columns", this.#form, this.#side), this.#episodes, this.#saveBar]
+    this.element = [this.#layout.element, this.#saveBar]
     this.#draw()
   }
 
   #draw() {
     const {saved, id, version} = this.draft
+    const {places} = this.#layout
+    this.#layout.arrange(saved.type === "series")
     fill(this.heading, saved.title ?? id)
     this.#drawBadge()
     fill(this.state, this.#badge,
       h("code.clipped", id), this.#seriesID && titleLink(this.#seriesID, "Its series"),
-      version && deleteButton(id, saved.type === "series"))
-    fill(this.#form, details(this.draft, !!this.#seriesID, () => this.#drawLists()), this.#lists, this.#belowForm)
+      version && deleteButton(id, saved))
+    fill(places.details, details(this.draft, !!this.#seriesID, () => this.#drawLists()))
     this.#drawLists()
     this.#drawPublication()
     this.#drawSaveBar()
-    if (!version) fill(this.#side, section("New title", hint("No title has this ID yet. Give it a name, and save it.")))
+    if (!version) fill(places.checks, section("New title", hint("No title has this ID yet. Give it a name, and save it.")))
     else if (!this.#video) this.#drawSide()
-    if (saved.type === "series" && !this.#schedule.firstChild) {
+    if (saved.type === "series" && !places.schedule.firstChild) {
       const {element, refresh} = schedule(id, this.signal)
-      fill(this.#schedule, element)
+      fill(places.schedule, element)
       this.#refreshes.push(refresh)
     }
     this.#video?.follow(saved)
@@ -117,10 +119,11 @@ class Editor {
 
   #drawLists() {
     const {draft} = this
-    fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
+    const {places} = this.#layout
+    fill(places.episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
     const position = () => this.#video?.preview.milliseconds ?? 0
-    fill(this.#lists, !this.#seriesID && markers(draft, position), translations(draft), ratings(draft),
-      otherLicensors(draft))
+    fill(places.markers, !this.#seriesID && markers(draft, position))
+    fill(places.lists, translations(draft), ratings(draft), otherLicensors(draft))
   }
 
   #drawSide() {
@@ -134,9 +137,12 @@ class Editor {
     const video = this.#video = new Video(id, signal)
     const review = markerReview(id, video, signal)
     this.#refreshes = [checks.refresh, history.refresh, review.refresh]
-    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal, () => this.draft.saved),
-      artwork(id, video, signal))
-    fill(this.#belowForm, review.element, video.tracks.element, history.element)
+    const panels = {
+      checks: checks.element, video: video.element, tracks: video.tracks.element, review: review.element,
+      licences: licences(id, checks.refresh, signal, () => this.draft.saved), artwork: artwork(id, video, signal),
+      versions: history.element,
+    }
+    for (const [name, panel] of Object.entries(panels)) fill(this.#layout.places[name], panel)
   }
 
   #drawPublication() {
@@ -182,7 +188,7 @@ class Editor {
       notice("Saved.")
       const focused = document.activeElement?.getAttribute("name")
       this.#draw()
-      this.#focus(`/${focused}`)
+      this.#layout.focus(focused ?? "")
     } catch (error) {
       if (error instanceof Conflict) this.#settle(error, more)
       else if (error instanceof Refusal) this.#explain(error)
@@ -197,13 +203,7 @@ class Editor {
     const place = [LABELS[name], row && (/^\d+$/.test(row) ? `row ${Number(row) + 1}` : row), part].filter(Boolean)
     const kept = status === 400 ? "" : " Your changes are kept in this browser."
     fill(this.#alert, place.length > 0 && `${place.join(", ")}: `, message, kept)
-    this.#focus(pointer)
-  }
-
-  /** @param {string} pointer Such as /episodes/0/title. */
-  #focus(pointer) {
-    const controls = [this.#form, this.#episodes].flatMap(part => [...part.querySelectorAll("[name]")])
-    controls.find(control => `/${control.name}` === pointer)?.focus()
+    this.#layout.focus(pointer.slice(1))
   }
 
   /** @param {Conflict} conflict @param {Json} more */
@@ -277,7 +277,8 @@ function checklist(id, publication, signal, onRead) {
   const draw = ({is_shown, checks}) => [
     h("p.verdict", is_shown ? "Viewers there can play it." : "Viewers there cannot play it."),
     h("ul.checks", checks.map((/** @type {Json} */ check) => h("li",
-      status(check.is_met ? "Met" : "Not met", check.is_met ? "good" : "bad"),
+      check.name === "subtitles" ? status("Note", "plain")
+        : status(check.is_met ? "Met" : "Not met", check.is_met ? "good" : "bad"),
       h("span", check.text, check.at_ms && ` This changes on ${moment(check.at_ms)}.`)))),
   ]
   const route = () => `${path`/api/v1/catalog/${id}/checklist`}?${query(viewer)}`

@@ -59,7 +59,7 @@ export function uploadScreen() {
     if (series && shows.length > 1) throw new Error("These files are of several series. Drop them one series at a time.")
     for (const film of films.reverse()) add(new Transfer(film.file, film.sidecars), "")
     const forms = await Promise.all(shows.map(async videos => {
-      const {video_id, title} = series ?? await seriesNamed(videos[0].title) ?? videos[0]
+      const {video_id, title} = series ?? await seriesNamed(videos[0].title) ?? newSeries(videos[0])
       return seasonForm(videos, {id: video_id, name: title}, problems, uploadEpisode)
     }))
     fill(seasons, forms, !forms.length && problems.map(text => h("p.alert", {role: "alert"}, text)))
@@ -74,6 +74,9 @@ export function uploadScreen() {
   const zone = dropZone(words, fileButton("Choose videos", {multiple: !videoID}, take), take)
   return page("Upload", null, zone, seasons, list)
 }
+
+/** Its ID becomes its public URL, so it lacks the digest that a library import adds. @param {Json} video */
+const newSeries = ({video_id, title}) => ({video_id: video_id.replace(/-[0-9a-f]{8}$/, ""), title})
 
 /** @param {string} name @returns {Promise<Json | undefined>} */
 async function seriesNamed(name) {
