@@ -5,7 +5,7 @@
 
 /**
  * @type {{name: string, fileName: string, tagline?: string, legal: Record<string, number>, languages: Language[],
- *   sellsPlans?: boolean}}
+ *   sellsPlans?: boolean, sendsNews?: boolean}}
  */
 export const brand = {
   // The desk and the console keep these.

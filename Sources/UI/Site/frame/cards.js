@@ -3,7 +3,7 @@ import {apiNode, path, query} from "./api.js"
 import {fill, h, icon, iconButton, isCalm, said} from "./dom.js"
 import {peekAt} from "./peek.js"
 import {failure} from "./problems.js"
-import {language, t} from "./texts.js"
+import {language, t, timeLeft} from "./texts.js"
 
 /** Those that the nodes store. Asking only for these lets a window of another size reuse the cached images. */
 const IMAGE_WIDTHS = [160, 320, 640, 960, 1280, 1920]
@@ -34,20 +34,24 @@ export function watchPath(id, episode, isDownload = false) {
   return path`/watch/${id}` + (values && `?${values}`)
 }
 
+/** How much is left of a card of Continue Watching; nothing for an episode that is not begun. */
+export const remaining = ({position_ms, remaining_ms}) => position_ms > 0 && remaining_ms > 0 && timeLeft(remaining_ms)
+
 /** `video` is a card of the API's. One with progress is wide, and plays at once. */
 export function card(video, {words = said(video.title), action, href} = {}) {
   const isBegun = video.progress_percent !== undefined
   const width = Math.max(160, innerWidth / 9)
   const picture = (kinds, pixels) => artwork(video.id, kinds, pixels, {posterURL: video.artwork})
   const link = h("a", {href: href || (isBegun && video.is_available ? watchPath(video.id) : path`/title/${video.id}`)},
-    h("span.art", isBegun ? picture(["thumbnail", "poster"], 2 * width) : picture(["poster"], width),
+    h(video.rank ? "span.art.ranked" : "span.art", isBegun ? picture(["thumbnail", "poster"], 2 * width) : picture(["poster"], width),
       video.rank && h("span.rank", {"aria-hidden": "true"}, video.rank),
-      isBegun && [h("span.disc", icon("play")), h("span.progress", {"--done": `${video.progress_percent}%`})]),
-    h("span.name", words),
-    h("span.facts", [video.episode, isBegun && t("{0}% watched", video.progress_percent),
+      isBegun && h("span.disc", icon("play")),
+      video.position_ms > 0 && h("span.progress", {"--done": `${video.progress_percent}%`})),
+    h("span.name", words), video.has_new_episode && h("span.new", t("New episode")),
+    h("span.facts", [video.episode, remaining(video),
       video.is_available ? video.release_year : t("Coming soon")].filter(Boolean).join(" · ")))
-  if (video.is_available) peekAt(link, video)
   const made = h(`li.card${isBegun ? ".wide" : ""}`, {"data-video": video.id}, link, action?.(() => leave(made)))
+  peekAt(made, video, {playPath: href || watchPath(video.id), still: () => picture(["thumbnail", "poster"], 3 * width)})
   return made
 }
 

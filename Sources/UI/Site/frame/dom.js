@@ -50,6 +50,7 @@ const ICONS = {
   download: "M12 4v11M7.5 11l4.5 4.5 4.5-4.5M5 20h14", downloaded: "M6.5 10.5l4 4L18 6M5 20h14",
   erase: "M9 5h12v14H9l-6-7zM12 9.5l5 5M17 9.5l-5 5", airplay: "M6 17H3V5h18v12h-3M12 14l5 6H7z",
   cast: "M3 8V5h18v14h-7M3 11.5a7.5 7.5 0 0 1 7.5 7.5M3 15a4 4 0 0 1 4 4M3 19h.1",
+  bell: "M6 17v-6a6 6 0 0 1 12 0v6l1.5 1.5h-15zM10.5 21h3", more: circle(5, 12, 1) + circle(12, 12, 1) + circle(19, 12, 1),
   unwatched: circle(12, 12, 8), episodes: "M3 9h14v11H3zM6 6h14v10",
   cloud: "M7 18a4.5 4.5 0 0 1-.5-9A6 6 0 0 1 18 10.5 3.8 3.8 0 0 1 17.5 18zM4 3.5l17 17",
 }

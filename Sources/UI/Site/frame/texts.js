@@ -64,6 +64,10 @@ export function t(text, ...values) {
 export const number = value => value.toLocaleString(language)
 export const date = milliseconds => new Date(milliseconds).toLocaleDateString(language, {dateStyle: "long"})
 
+/** @type {Intl.DateTimeFormatOptions} */
+const RELEASE_FORMAT = {weekday: "long", day: "numeric", month: "long", hour: "numeric", minute: "2-digit"}
+export const releaseTime = milliseconds => new Date(milliseconds).toLocaleString(language, RELEASE_FORMAT)
+
 export function nameOf(type, code, inLanguage = language) {
   try { return new Intl.DisplayNames(inLanguage, {type}).of(code) } catch { return code }
 }
@@ -81,6 +85,8 @@ export function length(milliseconds) {
   const minutes = Math.max(1, Math.round(milliseconds / 60_000))
   return minutes < 60 ? t("{0} min", minutes) : t("{0} h {1} min", Math.floor(minutes / 60), minutes % 60)
 }
+
+export const timeLeft = milliseconds => t("{0} left", length(milliseconds))
 
 /** `1:05`, or `1:02:03`. */
 export function clock(seconds) {

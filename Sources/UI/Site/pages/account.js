@@ -11,6 +11,7 @@ import {LANGUAGES, date, language, nameOf, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
 import {cancelEmailChange, changeEmail} from "./email-change.js"
 import {bounceBanner} from "./email-confirmation.js"
+import {newsSettings, newsState} from "./news.js"
 
 export const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
 export const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
@@ -25,10 +26,12 @@ export function forGrownUps(heading) {
 export async function account() {
   const closed = forGrownUps(t("Account"))
   if (closed) return closed
-  const [own, {sessions}, {streams}] = await Promise.all(["/account", "/sessions", "/streams"].map(address => ask("GET", address)))
+  const asked = ["/account", "/sessions", "/streams"].map(address => ask("GET", address))
+  const [news, own, {sessions}, {streams}] = await Promise.all([newsState(), ...asked])
   return h(".page.narrow", h("h1", t("Account")), own.email_bounce && bounceBanner(), membership(own),
     part(t("Playing now"), streams.length ? h("ul.lines", await Promise.all(streams.map(one => stream(one, reload)))) : h("p.hint", t("Nothing is playing."))),
-    devices(sessions), preferences(own), privacy(own.has_billing))
+    devices(sessions), preferences(own), (news.is_offered || news.wants_news) && part(t("News"), newsSettings(news)),
+    privacy(own.has_billing))
 }
 
 /** The built-in plans' names are translated. */

@@ -10,6 +10,7 @@ import {signIn as enter, watchAs} from "../frame/session.js"
 import {chooseLanguage, language, LANGUAGES, ownText, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
 import {codeScreen} from "./device-code.js"
+import {newsCheckbox, setNews} from "./news.js"
 
 const emailField = more => field(t("Email"), "email", {type: "email", autocomplete: "username", ...more})
 const keeping = (address, query, by) => `${address}?${queryOf({next: query.get("next"), plan: query.get("plan"), by})}`
@@ -24,8 +25,9 @@ export function door(heading, ...content) {
     h(".panel", h("h1", heading), content, languages))
 }
 
-async function comeIn(way, fields, query) {
+async function comeIn(way, {wants_news, ...fields}, query) {
   await enter(way, fields)
+  if (wants_news) await setNews(true).catch(() => notice(t("News is still off. You can turn it on under Account.")))
   await goOn(query, way === "accounts")
 }
 
@@ -52,7 +54,7 @@ export function signUp({query}) {
   const {accepted, sentence} = consent()
   const fields = [
     field(t("Your name"), "name", {autocomplete: "given-name", maxlength: 32, autofocus: true}), emailField(),
-    newPasswordField(t("Password"), "password"), h("p.hint", t("At least 8 characters. A few words work well.")), sentence,
+    newPasswordField(t("Password"), "password"), h("p.hint", t("At least 8 characters. A few words work well.")), newsCheckbox(), sentence,
   ]
   return door(t("Create an account"),
     form(fields, t("Start watching"), values => comeIn("accounts", {...values, language, accepted}, query)),

@@ -16,6 +16,8 @@ async function send() {
 export const offerConfirmation = problem =>
   formDialog(t("Confirm email address"), h("p", explain(problem).text), t("Send a new link"), send)
 
+export const confirmationButton = () => h("button.button", {onclick: orSay(send)}, t("Send a new link"))
+
 export const bounceBanner = () => h(".banner", {role: "status"},
   h("p", t("Our emails don’t reach you. Change your email address, or confirm that it works again.")),
-  h("button.button", {onclick: orSay(send)}, t("Send a new link")))
+  confirmationButton())

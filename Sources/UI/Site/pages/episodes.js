@@ -6,7 +6,7 @@ import {fill, h, icon, iconButton, said} from "../frame/dom.js"
 import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {go, redraw} from "../frame/router.js"
-import {language, length, t} from "../frame/texts.js"
+import {length, releaseTime, t, timeLeft} from "../frame/texts.js"
 import {downloadButton} from "./download-button.js"
 import {seasonDownload} from "./download-season.js"
 import {titleDetails} from "./title-details.js"
@@ -24,6 +24,7 @@ import {titleDetails} from "./title-details.js"
  * @property {number} [available_from_ms]
  * @property {boolean} is_available
  * @property {boolean} [is_watched]
+ * @property {boolean} [is_new]
  */
 /**
  * @typedef {object} Series With the episodes of one season.
@@ -38,8 +39,6 @@ import {titleDetails} from "./title-details.js"
 
 const WIDTH = 320
 const SEASON_FIELDS = "title,episodes,season_number,seasons"
-/** @type {Intl.DateTimeFormatOptions} */
-const RELEASE_FORMAT = {weekday: "long", day: "numeric", month: "long", hour: "numeric", minute: "2-digit"}
 
 /** @param {Series} series @param {AbortSignal} signal */
 export function episodeSection(series, signal) {
@@ -118,8 +117,9 @@ function line(series, one, currentID) {
   const {is_available, is_watched, position_ms, duration_ms, available_from_ms} = one
   const begun = position_ms && duration_ms ? Math.max(1, Math.round(100 * position_ms / duration_ms)) : 0
   const percent = begun || (is_watched ? 100 : 0)
-  const release = available_from_ms && new Date(available_from_ms).toLocaleString(language, RELEASE_FORMAT)
-  const note = (begun && t("{0}% watched", begun)) || (is_watched && t("Watched")) || release
+  const release = available_from_ms && releaseTime(available_from_ms)
+  const left = position_ms && duration_ms && timeLeft(duration_ms - position_ms)
+  const note = left || (is_watched && t("Watched")) || release
   return h(is_available ? "a.episode" : ".episode", {
     href: is_available && watchPath(series.video_id, one.episode_id),
     "aria-current": one.episode_id === currentID && "true",
@@ -127,8 +127,9 @@ function line(series, one, currentID) {
   h("span.count", one.episode_number),
   h("span.art", picture(series, one), is_available && h("span.disc", icon("play")),
     percent > 0 && h("span.progress", {"--done": `${percent}%`})),
-  h("span.text", h("span.name", said(one.title)), one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis),
-    note && h("span.facts", note)),
+  h("span.text", h("span.name", {"data-number": one.episode_number}, said(one.title)),
+    one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis), note && h("span.facts", note),
+    one.is_new && h("span.new", t("New episode"))),
   h("span.facts", is_available ? duration_ms && length(duration_ms) : t("Coming soon")))
 }
 

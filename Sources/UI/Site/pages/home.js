@@ -3,9 +3,11 @@ import {card, row} from "../frame/cards.js"
 import {h, icon, iconButton, said} from "../frame/dom.js"
 import {orSay, state} from "../frame/problems.js"
 import {t} from "../frame/texts.js"
+import {listButton} from "../frame/title-parts.js"
 import {warmUp} from "../player/start.js"
-import {billboard, listButton} from "./billboard.js"
+import {billboard} from "./billboard.js"
 import {watchCards} from "./impressions.js"
+import {reminderButton} from "./news.js"
 import {titleDetails} from "./title-details.js"
 
 export async function home({signal}) {
@@ -32,7 +34,10 @@ async function feature(rows, chosen) {
   const more = h("a.button.more", {href: path`/title/${id}`, "aria-label": t("More info")},
     icon("info"), h("span", t("More info")))
   const begun = named("continue_watching")?.videos.find(one => one.id === id)
-  const made = billboard(title, {level: "h2", eyebrow: said(from?.title ?? chosen.label), begun, actions: [more, listButton(title)]})
+  const made = billboard(title, {
+    level: "h2", eyebrow: said(from?.title ?? chosen.label), begun, actions: [more, listButton(title)],
+    reminder: await reminderButton(title),
+  })
   Object.assign(made.dataset, {row: "billboard", video: id})
   return made
 }

@@ -11,6 +11,7 @@ import {button, forGrownUps, line, part, planName, planWords} from "./account.js
 import {
   address, awaitsDebit, day, done, follow, giveCard, isEndingGift, isLive, isPaying, methodLine, money, perInterval,
 } from "./billing.js"
+import {reasonQuestion} from "./cancellation-reason.js"
 import {checkout} from "./checkout.js"
 import {detailsLine} from "./invoice-details.js"
 import {withdrawal} from "./withdrawal.js"
@@ -39,7 +40,8 @@ export async function membership({query, signal}) {
   if (isOrdered) return go(wish.next ?? "/membership", {replace: true})
   if (offer) return page(planName(offer), failure, checkout(own, offer, wish, query.has("trial_used")))
   const {documents, next_cursor} = await ask("GET", "/billing/documents")
-  return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.currency ? own.offers.length > 0 && plans(own, wish) : countries(own),
+  return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own),
+    history.state?.hasCancelled && (own.is_ending || !isLive(own)) && reasonQuestion(), own.currency ? own.offers.length > 0 && plans(own, wish) : countries(own),
     own.withdrawal_until && withdrawal(own.withdrawal_until),
     own.currency && payment(own, wish), documents.length > 0 && receipts(documents, next_cursor), isLive(own) && leaving(own))
 }
@@ -55,7 +57,11 @@ function pending({payment: {action_url}}, signal) {
   return state("again", t("We’re waiting for your bank. You won’t be charged twice."))
 }
 
-const change = (path, body) => ask("PUT", `/billing/subscription${path}`, body).then(reload)
+async function change(path, body, {hasCancelled = false} = {}) {
+  await ask("PUT", `/billing/subscription${path}`, body)
+  history.replaceState({...history.state, hasCancelled}, "")
+  await reload()
+}
 
 const banner = (words, ...actions) => h(".banner", {role: "status"}, h("p", words), actions)
 
@@ -165,6 +171,6 @@ function leaving(own) {
     ways.push(["now", t("Now; days left become credit")])
   }
   const cancel = () => formDialog(t("Cancel your membership?"), [h("p", t("Your profiles, lists and history stay, in case you come back.")), select(t("When?"), "when", ways)],
-    t("Yes, cancel"), values => change("/ending", values), {isDanger: true})
+    t("Yes, cancel"), values => change("/ending", values, {hasCancelled: true}), {isDanger: true})
   return !own.is_ending && h(".actions", hasDaysLeft && !own.pause_months && button(t("Take a break"), rest), button(t("Cancel membership"), cancel))
 }

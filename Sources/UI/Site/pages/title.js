@@ -4,11 +4,13 @@ import {h, said} from "../frame/dom.js"
 import {dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {genre, nameOf, t} from "../frame/texts.js"
+import {listButton} from "../frame/title-parts.js"
 import {warmUp} from "../player/start.js"
 import {showTrailer} from "../player/trailer.js"
-import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
+import {begunTitles, billboard, thumbButtons} from "./billboard.js"
 import {downloadButton} from "./download-button.js"
 import {episodeSection} from "./episodes.js"
+import {reminderButton} from "./news.js"
 import {titleDetails} from "./title-details.js"
 
 export async function title({id, signal}) {
@@ -20,9 +22,9 @@ export async function title({id, signal}) {
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
   const download = found.is_available && !found.episodes?.length && downloadButton({video_id: id, name: found.title ?? id}, signal)
-  const trailer = await trailerButton(found)
+  const [trailer, reminder] = await Promise.all([trailerButton(found), reminderButton(found)])
   return [
-    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [trailer, download, why]}),
+    billboard(found, {level: "h1", reminder, begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [trailer, download, why]}),
     h(".rows", found.episodes?.length > 0 && episodeSection(found, signal), about(found),
       similar.videos.length > 0 && row("similar", t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]

@@ -5,7 +5,7 @@ import {clock, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
 import {FULLSCREEN_EVENTS, hasFullscreen, isFullscreen, toggleFullscreen} from "./fullscreen.js"
 import {listenToGestures} from "./gestures.js"
-import {languageMenu, settingsMenu} from "./menus.js"
+import {languageMenu, moreMenu, settingsMenu} from "./menus.js"
 import {STEP_SECONDS, Seeker} from "./seeker.js"
 import {listenToShortcuts} from "./shortcuts.js"
 
@@ -43,15 +43,33 @@ export function controls(engine, {subtitles, stats, thumbnails, next, episodes, 
   for (const type of ["play", "pause", "volumechange"]) video.addEventListener(type, draw, {signal: engine.signal})
   for (const type of FULLSCREEN_EVENTS) document.addEventListener(type, draw, {signal: engine.signal})
   draw()
+  const extras = [
+    next && iconButton("next", t("Next episode"), next), episodes && iconButton("episodes", t("Episodes"), episodes),
+    iconButton("settings", t("Settings"), () => settingsMenu(engine, stats)), !isTelevision && cast,
+    // compat document.pictureInPictureEnabled: used only where the browser offers it
+    !isTelevision && document.pictureInPictureEnabled && iconButton("inset", t("Picture in picture"), act.float),
+  ]
+  const inMenu = [...extras, mute].filter(Boolean)
+  for (const button of inMenu) button.classList.add("extra")
   return h(".bar", seekBar(engine, act, seeker, thumbnails), h(".buttons",
     // A button that is clicked does not take the focus, so that the arrows go on seeking.
     {onmousedown: event => event.target.closest("button") && event.preventDefault()},
-    toggle, iconButton("rewind", t("Back 10 seconds"), act.back), iconButton("forward", t("Forward 10 seconds"), act.forward), !isTelevision && [mute, volume],
-    h("span.gap"), next && iconButton("next", t("Next episode"), next), episodes && iconButton("episodes", t("Episodes"), episodes),
-    iconButton("subtitles", t("Audio and subtitles"), () => languageMenu(engine, subtitles)),
-    iconButton("settings", t("Settings"), () => settingsMenu(engine, stats)),
-    // compat document.pictureInPictureEnabled: used only where the browser offers it
-    !isTelevision && [cast, document.pictureInPictureEnabled && iconButton("inset", t("Picture in picture"), act.float)], hasFullscreen(video) && fill))
+    transport(toggle, act), !isTelevision && [mute, volume], h("span.gap"), extras.slice(0, 2),
+    iconButton("subtitles", t("Audio and subtitles"), () => languageMenu(engine, subtitles)), extras.slice(2),
+    iconButton("more", t("More"), () => moreMenu(inMenu)), hasFullscreen(video) && fill))
+}
+
+/** A phone has these in the middle. There, the tap that shows them must not press one. */
+function transport(toggle, act) {
+  const made = h(".transport", toggle, iconButton("rewind", t("Back 10 seconds"), act.back),
+    iconButton("forward", t("Forward 10 seconds"), act.forward))
+  let isPressed = false
+  made.addEventListener("pointerdown", () => isPressed = true)
+  made.addEventListener("click", event => {
+    if (event.detail && !isPressed) event.stopPropagation()
+    isPressed = false
+  }, {capture: true})
+  return made
 }
 
 /** While it is dragged it shows where it would go, and goes there when it is let go. */

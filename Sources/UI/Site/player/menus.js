@@ -1,6 +1,6 @@
 // What a viewer may choose while a film plays, and the figures for who wants them.
 import {apiNode} from "../frame/api.js"
-import {every, fill, h} from "../frame/dom.js"
+import {every, fill, h, icon} from "../frame/dom.js"
 import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {nameOf, number, t} from "../frame/texts.js"
@@ -49,6 +49,14 @@ export function settingsMenu(engine, stats) {
     choices(t("Autoplay next episode"), [[true, t("On")], [false, t("Off")]], preferences().autoplay ?? true,
       autoplay => prefer({autoplay})),
     choices(t("Stats for nerds"), [[false, t("Hide")], [true, t("Show")]], !stats.hidden, isShown => stats.hidden = !isShown)))
+}
+
+/** The buttons that a phone has no room for. */
+export function moreMenu(buttons) {
+  const sheet = dialog("menus.more", t("More"), buttons.filter(button => !button.hidden).map(button => h("button", {onclick() {
+    sheet.close()
+    button.click()
+  }}, icon(button.dataset.icon), button.title)))
 }
 
 export function statistics(engine) {

@@ -1,7 +1,8 @@
 // What a player offers by itself: to skip, to go on with the next episode, and whether anybody is still there.
 import {path} from "../frame/api.js"
 import {fill, h, icon, said} from "../frame/dom.js"
-import {t} from "../frame/texts.js"
+import {releaseTime, t} from "../frame/texts.js"
+import {consentButton} from "../pages/news.js"
 
 const COUNTDOWN_SECONDS = 10, MAX_UNATTENDED = 2
 /** Episodes that have begun by themselves since anybody last did anything. */
@@ -11,7 +12,7 @@ for (const type of ["keydown", "pointerdown"]) addEventListener(type, () => unat
 
 /** `next` goes to the next episode, where there is one; `cover` lays something over the whole picture. */
 export function prompts(engine, playback, {next, cover, leave, again}) {
-  const {video, seconds} = engine, {markers = [], next_episode, ending} = playback.manifest
+  const {video, seconds} = engine, {markers = [], next_episode, coming_episode: coming, ending} = playback.manifest
   const place = h(".prompt"), count = h("span.count"), nextFrom = (ending?.next_from_ms ?? Infinity) / 1000
   let shown, countsFrom, wantsCredits = false, isOver = false
 
@@ -31,6 +32,10 @@ export function prompts(engine, playback, {next, cover, leave, again}) {
     playback.download ? h("a.button.primary", {href: "/downloads", autofocus: true}, t("Go to Downloads"))
       : h("a.button.primary", {href: path`/title/${playback.manifest.video_id}`, autofocus: true}, t("Rate it, or find more like it")),
     h("button.button", {onclick: again}, t("Watch again"))))
+
+  const toCome = () => h(".state", h("p", t("Next episode")),
+    h("h2", said(`${coming.episode} · ${coming.title}`)), h("p", releaseTime(coming.available_from_ms)),
+    h(".actions", h("button.button.primary", {onclick: leave, autofocus: true}, t("Back to the series")), consentButton()))
 
   const ask = (heading, verb) => cover(h(".state", h("h2", heading), h(".actions",
     h("button.button.primary", {onclick: next, autofocus: true}, verb),
@@ -65,6 +70,6 @@ export function prompts(engine, playback, {next, cover, leave, again}) {
   }
 
   video.addEventListener("timeupdate", mind, {signal: engine.signal})
-  video.addEventListener("ended", () => next ? goOn() : cover(theEnd()), {signal: engine.signal})
+  video.addEventListener("ended", () => next ? goOn() : cover(coming && coming.available_from_ms > Date.now() ? toCome() : theEnd()), {signal: engine.signal})
   return place
 }
