@@ -3,7 +3,6 @@
 import argparse
 import datetime
 import json
-import re
 import resource
 import subprocess
 import sys
@@ -15,7 +14,6 @@ from pathlib import Path
 import billing
 import exim
 from bars import Bar, run_benchmark
-from certificates import Authority
 from cluster import Cluster, address, expect, request, wait_until
 from harness import running_cluster
 from private_network import unpacked
@@ -100,28 +98,21 @@ def queue_invitations(cluster: Cluster, directory: Path, count: int) -> None:
 
 def emails(directory: Path, count: int) -> list[Bar]:
     """Exim only spools the emails. It starts when all are queued, and a node is killed after a tenth of them."""
-    certificate, key = Authority(directory / "authority", "relay").issue("relay", ["127.0.0.1"])
-    directory.chmod(0o755)
-    key.chmod(0o644)
     mail = "mail: {url: 'smtp://127.0.0.1:2525', from: tv@example.org, site: 'https://tv.example.org'}\n"
     with running_cluster(directory, len(NODES), mail) as cluster:
         queue_invitations(cluster, directory, count)
-        with exim.running(directory / "exim", certificate, key) as relay:
-            log = relay.folder / "spool" / "mainlog"
-
-            def arrivals(offset: int = 0) -> list[str]:
-                return re.findall(r" <= .* for (\S+)\n", log.read_text()[offset:]) if log.exists() else []
-
+        with exim.local_relay(directory) as relay:
             began = time.monotonic()
-            wait_until(lambda: len(arrivals()) >= count // 10, 600, "a tenth has arrived")
+            wait_until(lambda: len(relay.arrivals()) >= count // 10, 600, "a tenth has arrived")
             dead = max(NODES, key=lambda node: cluster.metrics(node)["marquee_emails_sent_total"])
             cluster.kill(dead)
-            offset = log.stat().st_size
+            earlier = len(relay.arrivals())
             url = f"http://{address(dead % len(NODES) + 1)}:8080/api/v1/password/letters"
             expect(request("POST", url, {"email": "reset@example.org"})[0] == 204, "the reset was refused")
-            while len(set(arrivals())) <= count and time.monotonic() - began < 300 + count / 20:
+            while len(set(relay.arrivals())) <= count and time.monotonic() - began < 300 + count / 20:
                 time.sleep(2)
-            received, later = arrivals(), arrivals(offset)
+            received = relay.arrivals()
+    later = received[earlier:]
     expect("reset@example.org" in later, "the reset did not arrive")
     print(f"{len(received):,} emails in {time.monotonic() - began:.0f} s, {len(later):,} of them after the death")
     print(f"{len(received) - len(set(received))} arrived twice")

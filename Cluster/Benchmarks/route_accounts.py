@@ -5,7 +5,7 @@ import re
 from account_client import PASSWORD
 from api_client import Answer, Call
 from cluster import wait_until
-from route_inputs import Journey, Subscriber
+from route_inputs import COMING, Journey, Subscriber
 
 DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code"
 NEW_PASSWORD = "another long phrase"
@@ -22,6 +22,16 @@ def account(viewer: Subscriber) -> Journey:
     yield Call("GET", "account/data", is_once=True, proof=viewer.email)
     yield Call("POST", "account/confirmation-emails")
     yield Call("PUT", "account/address", {"code": viewer.emailed_code("address", viewer.email)})
+
+
+def news(viewer: Subscriber) -> Journey:
+    profile = f"?profile_id={viewer.profile_id}"
+    yield Call("PUT", "account/news", {"wants_news": True})
+    yield Call("GET", "account/news")
+    yield Call("PUT", f"reminders/{COMING}{profile}")
+    yield Call("GET", f"reminders{profile}", proof=COMING)
+    yield Call("DELETE", f"reminders/{COMING}{profile}")
+    viewer.send(Call("PUT", "account/news", {"wants_news": False}))
 
 
 def profiles(viewer: Subscriber) -> Journey:
@@ -67,6 +77,8 @@ def subscription(viewer: Subscriber) -> Journey:
     page = f"/cancel/{viewer.emailed_code('cancel', viewer.email)}"
     yield Call("GET", page)
     yield Call("POST", page, {}, is_form=True)
+    yield Call("POST", f"{page}/reason", {"reason": "price"}, is_form=True)
+    yield Call("PUT", "billing/subscription/cancellation-reason", {"reason": "other", "comment": "Moving abroad"})
     viewer.send(Call("PUT", "billing/subscription/ending", {"when": "never"}))
 
 
@@ -130,6 +142,6 @@ def erasure(_: Subscriber) -> Journey:
     yield Call("POST", "account/erasure", {"password": PASSWORD})
 
 
-JOURNEYS = [account, profiles, devices, invoices, subscription, payments]
+JOURNEYS = [account, news, profiles, devices, invoices, subscription, payments]
 # These hash passwords, so fewer viewers take them. They come last, since they end sessions and accounts.
 SLOW_JOURNEYS = [joining, pins, email_changes, passwords, erasure]

@@ -18,6 +18,8 @@ from sample_service import History, Service
 # Each call is timed, and its answer is sent back.
 Journey = Generator[Call, Answer, None]
 MAX_PROFILES = 5
+# A title without a video.
+COMING = "coming"
 
 
 @dataclass(frozen=True)
@@ -130,6 +132,9 @@ def subscribe(subscriber: Subscriber, staff_token: str) -> None:
 
 def prepare(service: Service, size: Size, count: int) -> list[Subscriber]:
     service.publish(size.films, size.episodes, size.minutes)
+    coming = service.cluster.directory / "coming.csv"
+    coming.write_text(f"video_id,title\n{COMING},Coming\n")
+    service.operate("import", coming)
     open_storefront(service)
     service.restart(size.films)
     subscribers = [Subscriber(number, service, size) for number in range(count)]

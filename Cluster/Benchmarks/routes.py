@@ -37,6 +37,7 @@ EXCLUDED = {
     r"\w+ (uploads|media|pieces|edges)/.*": "for other nodes and edges",
     r"GET (/ready|/quorum|/live|/health|openapi.*)": "for load balancers and developers",
     r"GET (/cdn/.*|cdn-steering)": "needs a CDN",
+    r"\w+ /unsubscribe/.*": "needs an email with news, which comes once a day",
     r"POST steering/reports": "needs edges or a CDN",
     r"POST /media/.*": "needs an encrypted title and its key server",
     r"POST billing/webhooks|\w+ /test-payments/.*": "for the payment provider",

@@ -1,13 +1,17 @@
 """A real mail server on loopback: Exim, as Tools/setup-servers unpacks it. It queues emails and delivers none."""
 
+import email.message
+import email.policy
 import os
+import re
 import socket
 import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from certificates import Authority
 from cluster import TOOLS, wait_until
 from harness import Skipped
 
@@ -57,6 +61,21 @@ class Exim:
         texts = [file.read_text() for file in self.folder.glob("spool/input/*-H")]
         return "".join(text for text in texts if f"To: {recipient}" in text)
 
+    def emails(self, recipient: str) -> list[email.message.EmailMessage]:
+        """Those that are queued for an address, the oldest first."""
+        messages = []
+        for file in sorted(self.folder.glob("spool/input/*-H")):
+            # Each header follows its length and a flag. The body's file begins with its own name.
+            head = re.sub(rb"(?m)^\d{3}. ", b"", file.read_bytes().partition(b"\n\n")[2])
+            body = file.with_name(file.name[:-1] + "D").read_bytes().partition(b"\n")[2]
+            messages.append(email.message_from_bytes(head + b"\n" + body, policy=email.policy.default))
+        return [message for message in messages if message["To"] == recipient]
+
+    def arrivals(self) -> list[str]:
+        """The recipients, in order."""
+        log = self.folder / "spool" / "mainlog"
+        return re.findall(r" <= .* for (\S+)\n", log.read_text()) if log.exists() else []
+
     def listens(self) -> bool:
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self.port)) == 0
@@ -83,3 +102,11 @@ def running(folder: Path, certificate: Path, key: Path, port: int = 2525) -> Ite
             yield server
         finally:
             process.kill()
+
+
+def local_relay(directory: Path) -> AbstractContextManager[Exim]:
+    """On port 2525, with a certificate that nobody trusts."""
+    certificate, key = Authority(directory / "authority", "relay").issue("relay", ["127.0.0.1"])
+    directory.chmod(0o755)
+    key.chmod(0o644)
+    return running(directory / "exim", certificate, key)
