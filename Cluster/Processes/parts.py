@@ -18,7 +18,7 @@ FILES = {
         branding browser_support console desk devices downloads edge_failover edge_fleet edge_loops edges engine_drivers
         long_outages native_players pages players proxy proxy_outages proxy_pages proxy_rules sick_nodes site
         preferences storefront television cue_times device_limits cdn cdn_players cdn_signatures first_frame
-        key_tiers rekey
+        key_tiers rekey news layouts bulk_edits
     """,
 }
 # It has all other files.

@@ -12,8 +12,9 @@ from customers import operate
 from test_accounts import ask
 from test_console import ADMIN, PASSWORD
 from test_customers import received
-from test_desk import finds, open_desk
+from test_desk import finds, open_desk, photograph
 from test_pages import has_no_faults, module
+from test_television import shoot
 
 EMAIL = "ada@example.org"
 MARKET = {"currency": "USD", "zone": "UTC", "seller": "INV", "prices": {"club": 1000}}
@@ -51,6 +52,7 @@ def test_a_viewer_orders_and_leaves_and_support_steps_in(directory):
         device.click("link", "Keep my plan")
         device.click("button", "Order with obligation to pay")
         device.sees("Your next payment is on")
+        cancels_and_says_why(device, cluster)
         has_no_faults(device)
 
 
@@ -84,6 +86,29 @@ def cancels_by_email(device, directory):
     device.open(re.search(r"http\S+", text)[0])
     device.click("button", "Cancel the subscription")
     device.sees("subscription is cancelled")
+    device.click("radio", "It costs too much")
+    shoot(device, "cancellation-question")
+    device.click("button", "Send")
+    device.sees("Thank you for telling us")
+
+
+def cancels_and_says_why(device, cluster):
+    device.click("button", "Cancel membership")
+    device.click("button", "Yes, cancel")
+    device.click("radio", "Something else")
+    device.type("Anything else?…", "<b>Moving</b> abroad")
+    shoot(device, "cancellation-reason")
+    device.click("button", "Send")
+    device.sees("Thank you for telling us")
+    cluster.hire("olga", "operator", PASSWORD)
+    device.open(f"{ADMIN}/desk")
+    device.click("button", "Sign out")
+    open_desk(device, "olga", "/reports?of=cancellations", site=ADMIN)
+    device.sees("<b>Moving</b> abroad")
+    photograph(device, "cancellations")
+    device.click("link", "Retention")
+    device.sees("Retention by the month")
+    photograph(device, "retention")
 
 
 def withdraws(device):

@@ -82,6 +82,7 @@ def fill_catalogue(cluster, clip):
 
     episode = {"season_number": 1, "episode_number": 1, "episode_id": "pilot", "title": "Pilot"}
     put("series", {"title": "Harbour", "type": "series", "state": "live", "episodes": [episode]})
+    put("sequel", {"title": "Sequel", "state": "live"})
     put("teaser", {"title": "Teaser", "state": "draft"})
     put(
         "film/artwork/poster",

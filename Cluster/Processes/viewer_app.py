@@ -47,8 +47,8 @@ class Operations:
 
 
 class ViewerApp:
-    """The cluster has the title `film`, with a cast, a poster and a trailer, and the episode `pilot`. It writes its
-    emails into the folder `mail`."""
+    """The cluster has the title `film`, with a cast, a poster and a trailer, the episode `pilot`, and `sequel`,
+    which has no video. It writes its emails into the folder `mail`."""
 
     def __init__(self, api: Operations, operate: Callable[..., str], mail: Path) -> None:
         self.api = api
@@ -121,6 +121,11 @@ class ViewerApp:
         api.remove_rating(**self.film)
         api.mark_watched("pilot", self.profile)
         api.mark_unwatched("pilot", self.profile)
+        api.set_news({"wants_news": True})
+        assert api.news().wants_news
+        api.add_reminder("sequel", self.profile)
+        assert api.reminders(self.profile).video_ids == ["sequel"]
+        api.remove_reminder("sequel", self.profile)
 
     def play(self) -> None:
         api = self.api
@@ -181,6 +186,7 @@ class ViewerApp:
         assert api.pause_subscription({"months": 1}).pause_months == 1
         api.choose_plan({"plan": "premium"})
         assert api.cancel_subscription({"when": "period_end"}).is_ending
+        api.give_cancellation_reason({"reason": "price"})
         api.cancel_subscription({"when": "never"})
         api.send_cancellation_link({"email": EMAIL})
         self.operate("billing", "skip", EMAIL, 32)
