@@ -66,14 +66,59 @@ def test_an_intro_is_detected_reviewed_and_skipped(directory):
 
         cluster.hire("eve", "content", PASSWORD)
         with browser(1280, 800) as device:
-            open_desk(device, "eve", "/title?id=tides")
+            open_desk(device, "eve", "/title?id=tides&task=video")
             device.click("button", "View intro S1:E2")
             device.until(video("video.currentTime == 4"))
             photograph(device, "markers", 2200)
             device.click("button", "Accept intro S1:E1")
             device.find("button", "Dismiss intro S1:E1")
+            adjusts_an_intro(device, cluster)
+            keeps_released_episodes(device)
             device.resize(1280, 800)
             skips_all_but_the_last_scene(device)
+
+
+def test_proposals_wait_in_the_inbox(directory):
+    episodes = [{"season_number": 1, "episode_number": n, "episode_id": f"tides-{n}", "title": "A"} for n in (1, 2)]
+    series = {"video_id": "tides", "title": "Tides", "type": "series", "episodes": episodes}
+    with running_cluster(directory, configuration=WORKERS) as cluster, browser() as desk:
+        publish(cluster, [series], [(f"tides-{n}", episode(directory, n), {}) for n in (1, 2)])
+        wait_until(lambda: len(intros(report(cluster, "marker", "list", "tides"))) == 2, 90, "both are analysed")
+        cluster.hire("eve", "content", PASSWORD)
+        open_desk(desk, "eve")
+        desk.find("link", "Review intro of Tides S1:E1")
+        photograph(desk, "inbox-markers")
+        desk.click("link", "Review intro of Tides S1:E2")
+        desk.until(video("video.currentTime == 4"))
+        desk.click("button", "Save and accept")
+        desk.find("button", "Dismiss intro S1:E2")
+        desk.click("link", "Inbox")
+        desk.click("button", "Select all markers")
+        desk.click("button", "Dismiss markers")
+        desk.sees("No intro or credits wait")
+        assert [state for *_, state in intros(report(cluster, "marker", "list", "tides"))] == ["dismissed", "accepted"]
+
+
+def adjusts_an_intro(device, cluster):
+    device.click("button", "Adjust intro S1:E3")
+    device.until(video("video.currentTime == 6 && !video.seeking"))
+    device.run(video("(video.currentTime = 7)"))
+    device.until(video("!video.seeking"))
+    device.click("button", "Set the start here")
+    photograph(device, "marker-adjustment", 1200)
+    device.click("button", "Save and accept")
+    device.sees("0:07")
+    (intro, *_) = report(cluster, "marker", "list", "tides-3")["videos"][0]["markers"]
+    assert (intro["from_ms"], intro["to_ms"], intro["state"]) == (7000, 16_000, "accepted")
+
+
+def keeps_released_episodes(device):
+    device.click("button", "Episodes")
+    photograph(device, "series-episodes", 1200)
+    device.click("button", "Release a season")
+    device.click("button", "Save the release")
+    device.sees("No unreleased episode is left")
+    device.press("Escape")
 
 
 def skips_all_but_the_last_scene(device):

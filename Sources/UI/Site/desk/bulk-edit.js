@@ -13,7 +13,7 @@ import {counted, items, prompt} from "./parts.js"
 /** The API's limit. */
 const TITLES_AT_ONCE = 250
 const MAX_SHOWN = 200
-const STATES = [["", "As it is"], ["live", "Live"], ["draft", "Draft"], ["withdrawn", "Withdrawn"]]
+const STATES = [["", "As it is"], ["live", "Live, or as scheduled"], ["draft", "Draft"], ["withdrawn", "Withdrawn"]]
 
 /** @param {string[]} ids @param {Json} change @returns {Promise<Json[]>} */
 async function send(ids, change) {

@@ -117,7 +117,7 @@ export function markerReview(id, player, signal) {
       ], rows, "None so far."),
       videos.filter(video => video.problem).map(video => h("p.alert", `${video.episode}: ${video.problem}`)),
       hasEpisodes && [
-        hint("Viewers get a proposal once you accept it. An editor’s marker replaces a detected one."),
+        hint("A proposed marker takes effect once you accept it. An editor’s marker replaces a detected one."),
         h(".actions", button("Detect intros and credits", "", detect),
           queued > 0 && `${counted(queued, "episode")} queued`),
       ],

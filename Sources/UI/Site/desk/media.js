@@ -132,7 +132,7 @@ export function artwork(id, video, signal) {
     const useFrame = async () => send("PUT", await video.preview.frame(kind === "poster" ? POSTER_SHAPE : undefined))
     signal.addEventListener("abort", () => URL.revokeObjectURL(url))
     // An encode brings a frame for the kinds that have no image.
-    video.preview.video.addEventListener("loadeddata", () => show().catch(fail))
+    video.preview.element.addEventListener("loadeddata", () => show().catch(fail), {capture: true})
     show().catch(fail)
     return h("li", picture, h(".text", h("b", capitalized(kind)), h(".actions",
       fileButton("Upload", {accept: "image/jpeg,image/png,image/webp", "aria-label": `Upload a ${kind}`},
@@ -140,5 +140,5 @@ export function artwork(id, video, signal) {
       kind !== "logo" && button("Use the frame", `as ${kind}`, useFrame),
       button("Remove", kind, () => send("DELETE")))))
   }
-  return section("Artwork", hint("To use a frame, pause the video above at it."), choice, alert, draw())
+  return section("Artwork", hint("To use a frame, pause the video at it."), choice, alert, draw())
 }

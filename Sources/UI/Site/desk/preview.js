@@ -10,9 +10,11 @@ import {watchProgress} from "../player/watchdog.js"
 /** Any node fetches the files that it lacks. @param {string} url */
 export const onThisNode = url => new URL(url).pathname
 
+/** @returns {HTMLVideoElement} */
+const newVideo = () => h("video", {controls: true, playsinline: true, "aria-label": "Preview"})
+
 export class Preview {
-  /** @type {HTMLVideoElement} */
-  video = h("video", {controls: true, playsinline: true, "aria-label": "Preview"})
+  video = newVideo()
   #alert = h("p.alert", {role: "alert"})
   element = h(".stack", {hidden: true}, this.video, this.#alert)
   #playback = new AbortController()
@@ -34,7 +36,10 @@ export class Preview {
     this.#playback = new AbortController()
     const {signal} = this.#playback
     for (const track of this.video.querySelectorAll("track")) URL.revokeObjectURL(track.src)
-    fill(this.video)
+    // A browser does not let an element exchange the keys that it has used.
+    const used = this.video
+    this.video = newVideo()
+    used.replaceWith(this.video)
     fill(this.#alert)
     this.element.hidden = !encoding
     if (!encoding) return

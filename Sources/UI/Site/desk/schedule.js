@@ -11,6 +11,9 @@ import {label, release, releaseFields} from "./release.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
+/** @param {Json} episode */
+const announcement = ({is_announced, status}) => is_announced && status === "scheduled" ? ", announced" : ""
+
 /** @param {string} id @param {AbortSignal} signal */
 export function schedule(id, signal) {
   const route = path`/api/v1/catalog/${id}/episodes`
@@ -30,8 +33,9 @@ export function schedule(id, signal) {
     table("Releases", [
       column("Episode", label), column("Name", name),
       column("State", titleBadge),
-      column("From", one => one.live_from_ms && moment(one.live_from_ms) + (one.is_announced ? ", announced" : "")),
-      column("Video", video), column("Own rating", one => one.maturity_rating),
+      column("From", one => one.live_from_ms && moment(one.live_from_ms) + announcement(one)),
+      column("Video", video), column("Subtitles", one => one.subtitle_languages?.join(", ")),
+      column("Own rating", one => one.maturity_rating),
     ], episodes, "It has no episodes yet."),
     h(".actions", h("a.button.small", {href: path`/desk/upload?series=${id}`}, "Upload episodes"),
       episodes.length > 0 && button("Release a season", "", () => releaseSeason(route, panel.refresh))),
@@ -48,12 +52,14 @@ async function releaseSeason(route, onChange) {
   const seasons = [...new Set((await read()).map(one => String(one.season_number)))]
   prompt("Release a season", [
     h(".pair", select("Season", "season", seasons.map(one => [one, one === "0" ? "Specials" : one]), seasons.at(-1)),
-      field("From episode", "first", {type: "number", min: 0, placeholder: "All", required: false})),
+      field("From episode", "first", {type: "number", min: 0, placeholder: "The first unreleased", required: false})),
     releaseFields("weekly"), hint("A later date hides an episode that is live. Withdrawn episodes stay so."),
   ], "Save the release", async values => {
-    const chosen = (await read()).filter(one => String(one.season_number) === values.season
-      && one.episode_number >= Number(values.first))
-    if (!chosen.length) throw new Refusal(400, "That leaves no episode to release.", "/first")
+    const season = (await read()).filter(one => String(one.season_number) === values.season)
+    const lastReleased = season.filter(one => one.status === "live" && one.has_video).at(-1)
+    const first = values.first ? Number(values.first) : (lastReleased?.episode_number ?? -1) + 1
+    const chosen = season.filter(one => one.episode_number >= first)
+    if (!chosen.length) throw new Refusal(400, "No unreleased episode is left. Enter the first one to change.", "/first")
     const episodes = chosen.map((one, index) => ({episode_id: one.episode_id, ...release(values, index)}))
     await ask("PUT", route, {episodes, skip_withdrawn: true})
     onChange()
