@@ -2,6 +2,7 @@
 
 import Base
 import Titles
+import Viewers
 import Web
 
 struct BulkEdit: APIObject {
@@ -36,6 +37,9 @@ struct BulkEdit: APIObject {
   func validate(_ request: RequestValue) throws(Problem) {
     if patch(for: .blank).isEmpty, removedGenres.isEmpty {
       throw request.refused("Name at least one change, such as state or add_genres.")
+    }
+    if let rating, Maturity(understanding: rating, country: nil) == nil {
+      throw request["maturity_rating"].refused("This rating is not understood. Write an age, such as 12+.")
     }
   }
 

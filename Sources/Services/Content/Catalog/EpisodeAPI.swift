@@ -30,6 +30,7 @@ public struct EpisodeRelease: APIListItem {
   public var isTakenDown = false
   public var rating: String?
   public var licensor: String?
+  var subtitles: [String]?
 
   public mutating func list(_ field: inout APIFields) {
     episode.list(&field)
@@ -43,6 +44,7 @@ public struct EpisodeRelease: APIListItem {
     field("is_taken_down", &isTakenDown, "Itself, or with its series.", presence: .responseOnly)
     field("maturity_rating", &rating, "Its own, which applies besides the series'.", presence: .responseOnly)
     field("licensor", &licensor, "Its own, in place of the series'.", presence: .responseOnly)
+    field("subtitle_languages", &subtitles, "Absent without a video.", presence: .responseOnly)
   }
 
   public func validate(_ request: RequestValue) throws(Problem) {

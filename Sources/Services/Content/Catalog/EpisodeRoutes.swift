@@ -52,8 +52,7 @@ public struct EpisodeRoutes {
         episode: episode, state: own.state, liveFromMilliseconds: own.liveFromMilliseconds,
         isAnnounced: own.isAnnounced, status: TitleStatus(own, nowMilliseconds: clock.wallMilliseconds),
         hasVideo: slot?.isEncoded == true, isTakenDown: store.shelf.isTakenDownItselfOrWithSeries(episode.id),
-        rating: own.rating,
-        licensor: own.licensor)
+        rating: own.rating, licensor: own.licensor, subtitles: slot?.languages?.subtitles)
     }
   }
 

@@ -51,6 +51,7 @@ import Testing
   @Test func theChecklistMentionsSubtitles() throws {
     #expect(try bed.edit("/b/checklist?plan=basic").text.contains("It has no subtitles or captions."))
     #expect(try bed.edit("/s/checklist?plan=basic").text.contains("It has subtitles in en."))
+    #expect(try bed.edit("/s/episodes").text.contains(#""subtitle_languages":["de","en"]"#))
   }
 
   @Test func aPreviewChangesNothingAndSaysWhatTheEditDoes() throws {
@@ -70,6 +71,7 @@ import Testing
   @Test func aBadEditIsRefused() throws {
     #expect(try edit(["a"], #""is_preview":true"#).text.contains("Name at least one change"))
     #expect(try edit(Array(repeating: "a", count: BulkEdit.maxTitles + 1), #""state":"draft""#).status == 400)
+    #expect(try edit(["a"], #""maturity_rating":"banana""#).text.contains("not understood"))
     #expect(try bed.edit("-entries?lacks=luck").status == 400)
     #expect(try listed("status=draft") == ["c"])
   }
