@@ -50,14 +50,15 @@ struct EpisodeReport: APIObject {
     field("as_of_ms", &asOfMilliseconds, "When the history was read. Absent until the report is ready.")
     field("rows_read", &rowsRead)
     field("series", &series, "The named one, or else the 1,000 with the most viewers.")
-    field("episodes", &episodes, "Those of the named series, in order.")
+    field("episodes", &episodes, "The named series' playable or watched ones, in order.")
   }
 
   fileprivate var csvLines: [String] {
     guard let first = series.first, !episodes.isEmpty else {
       return [CSVWriter.header(Series.fields.map(\.name))] + series.map { CSVWriter.row($0.apiMembers.map(\.value)) }
     }
-    let steps = (1...EpisodeAudiences.steps).map { "left_before_\(100 * $0 / EpisodeAudiences.steps)_percent" }
+    let width = 100 / EpisodeAudiences.steps
+    let steps = stride(from: 0, to: 100, by: width).map { "left_at_\($0)_to_\($0 + width)_percent" }
     let header = CSVWriter.header(["video_id"] + Episode.fields.map(\.name).dropLast() + steps)
     return [header]
       + episodes.map {
@@ -96,7 +97,10 @@ struct EpisodeReportRoute {
       report.series = ids.prefix(Self.maxSeries).map {
         EpisodeReport.Series(videoID: $0, title: shelf[$0]?.card?.title.title ?? $0, viewers: counted.viewers[$0] ?? 0)
       }
-      report.episodes = (series?.episodes ?? []).map { episode in
+      let released = (series?.episodes ?? []).filter {
+        counted.episodes[$0.id] != nil || shelf.decision(on: $0.id, for: nil).isPlayable
+      }
+      report.episodes = released.map { episode in
         let counts = counted.episodes[episode.id] ?? EpisodeAudiences.Counts()
         return EpisodeReport.Episode(
           id: episode.id, label: episode.label, title: episode.title, viewers: counts.viewers,

@@ -74,7 +74,7 @@ import Web
     }
     #expect(report.episodes.map(\.viewers).reduce(0, +) > 300 && report.series.map(\.viewers) == [Self.people])
     let lines = try answer("series=weekly&format=csv").text.split(whereSeparator: \.isNewline)
-    #expect(lines.count == Self.weeks + 1 && lines[0].hasSuffix("left_before_100_percent"))
+    #expect(lines.count == Self.weeks + 1 && lines[0].hasSuffix("left_at_95_to_100_percent"))
     #expect(lines[1].contains("'=W"))
     #expect(try answer("series=alder").status == 404)
   }
