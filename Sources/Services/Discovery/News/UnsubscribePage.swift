@@ -54,7 +54,8 @@ struct UnsubscribePage {
       ) { request in
         try await page(request) { userID, t in
           try await consents.withdraw(by: userID, from: .email)
-          return Brand.section(t("You’re unsubscribed"), t("You can turn the news on again on your account page."))
+          return "<h1>\(t("You’re unsubscribed").escapedForMarkup)</h1>"
+            + Self.accountLink(t("You can turn the news on again on your account page."))
         }
       },
     ]
@@ -65,12 +66,18 @@ struct UnsubscribePage {
     -> WebResponse
   {
     try? await brand.load()
-    let t = brand.translator(for: request.head)
+    var t = brand.translator(for: request.head)
     guard let userID = links?.account(of: request.parameters["code"] ?? "") else {
       let remedy = t("This link doesn’t work. You can turn the news off on your account page.")
       guard request.head.value(of: "accept")?.hasPrefix("text/html") == true else { throw Problem.notFound(remedy) }
-      return brand.plainPage(#"<p><a href="/account">\#(remedy.escapedForMarkup)</a>"#, t, status: 404)
+      return brand.plainPage(Self.accountLink(remedy), t, status: 404)
+    }
+    // As the email is.
+    if let language = try? await consents.session.read(AccountDetails.of(userID)).language {
+      t = brand.translator(for: language)
     }
     return brand.plainPage(try await content(userID, t), t)
   }
+
+  private static func accountLink(_ text: String) -> String { #"<p><a href="/account">\#(text.escapedForMarkup)</a>"# }
 }
