@@ -297,13 +297,17 @@ def shows_hostile_titles(desk):
         desk.sees("Viewers there cannot play it")
         photograph(desk, f"title-{name}")
     desk.open(f"{SITE}/desk/title?id=rides-2")
+    desk.click("link", "Its series")
+    desk.click("button", "Publishing")
     desk.sees("0 of 5 episodes")
+    desk.click("button", "Episodes")
     desk.click("button", "Add episode")
     desk.click("button", "Save")
     desk.sees("Episodes, row 6")
     photograph(desk, "series", 1500)
     desk.type("Name of episode 6", "The Sixth Street")
     save(desk)
+    desk.click("button", "Publishing")
     desk.sees("0 of 6 episodes")
 
 

@@ -42,7 +42,7 @@ title-deleted collections no-collection no-trailer edge edge-key edges no-edge t
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
 contrast unusable-file index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
 no-report report-size customer-file no-email authorization-pending slow-down grant-type feature-level no-quorum
-already-refunded no-difference cdn-open""".split())
+already-refunded no-difference cdn-open catalog-full milder-rating not-encrypted title-too-large viewer""".split())
 
 
 def rides(directory):
@@ -503,7 +503,7 @@ def is_not_abused_by_another_site(device, directory):
 def shows_nothing_of_who_was_there(device):
     """Every page of the list in app.js, to the next person at the same browser, who claims the first one's profile besides."""
     def secrets():
-        return [word for word in ("ada@", "Ada", "% watched", "Remove from My List", "Take back", profile) if word in device.run("document.body.outerHTML")]
+        return [word for word in ("ada@", "Ada", " left<", "Remove from My List", "Take back", profile) if word in device.run("document.body.outerHTML")]
 
     paths = re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M)
     device.open(SITE)

@@ -132,6 +132,7 @@ def swap_devices(tv, phone):
     begin(phone, "Kim")
     assert use_menu(phone, "Audio and subtitles") == ["English", "Off", "Medium", "Shadow"]
     use_menu(phone, "Audio and subtitles", *kims)
+    choose(phone, "button", "More")
     use_menu(phone, "Settings", "Off")
     watches_all(phone, "phone-kim", kims, JAPANESE, autoplay=False)
 
@@ -146,6 +147,7 @@ def swap_devices(tv, phone):
     phone.press("k")
     is_at(phone, 2)
     phone.sees(SDH)
+    phone.click("button", "More")
     phone.click("button", "Settings")
     shoot(phone, "preferences-phone-settings")
     phone.press("Escape")

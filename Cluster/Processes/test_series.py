@@ -157,8 +157,10 @@ def drops_a_season(bed, desk, directory):
     desk.wait(lambda: desk.text.count("queued for encoding") == 6, "all are uploaded", 90)
     desk.click("link", "Open the series")
     desk.wait(lambda: desk.text.count("Encoded") == 6, "all are encoded", 400)
+    desk.click("button", "Artwork")
     desk.attach("Upload a logo", image)
     desk.find("image", "The logo")
+    desk.click("button", "Episodes")
     photograph(desk, "schedule", 1400)
     listed = json.loads(bed.cluster.marquee("title", "episodes", "tides", "--json"))["episodes"]
     assert [round((one["live_from_ms"] / 1000 - time.time()) / WEEK) for one in listed] == [1, 2, 3, 4, 5, 6]

@@ -218,7 +218,7 @@ def steers_the_player(tv):
 
 
 def returns_to_a_card_of_a_later_page(tv):
-    tv.open(f"{SITE}/browse?type=movie")
+    tv.open(f"{SITE}/browse?type=movie&sort=popular")
     has_focus(tv, "Ready to play")
     tv.wait(lambda: tv.press("ArrowDown") or tv.run(f"{FOCUS}.matches('.card:nth-child(n + 37) a')"), "page two")
     opens_and_returns(tv)
