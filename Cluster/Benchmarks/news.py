@@ -111,7 +111,7 @@ def premiere(directory: Path, count: int) -> list[Bar]:
 
 def statements() -> int:
     pages = [request("GET", f"http://{address(node)}:10000/metrics")[2] for node in NODES]
-    return sum(int(count) for page in pages for count in STATEMENTS.findall(page.encode()))
+    return sum(int(count) for page in pages for count in STATEMENTS.findall(page))
 
 
 def bystanders(directory: Path, count: int) -> list[Bar]:
