@@ -75,8 +75,8 @@ struct TitleEditor {
     var next = edit.result(replacing: stored, isNew: entry == nil, seriesID: seriesID, now: now)
     // An episode that no series lists stays one until an edit gives it a state.
     if !request.replaces, !request.hasState { next.seriesID = next.seriesID ?? stored.seriesID }
-    // All that are imported on one day share a date, so that the order of a file does not decide New Releases.
-    if request.isImport, entry == nil, stored.publishedAtMilliseconds == nil {
+    // All that an import publishes on one day share a date, so that the order of a file does not decide New Releases.
+    if request.isImport, stored.publishedAtMilliseconds == nil, next.publishedAtMilliseconds == now {
       next.publishedAtMilliseconds? -= now % CivilTime.millisecondsPerDay
     }
     return next

@@ -2,7 +2,9 @@
 
 import Base
 import TestWeb
+import TestWorld
 import Testing
+import Titles
 
 @testable import Catalog
 
@@ -22,6 +24,17 @@ import Testing
     let query = "&sort=\(order)&limit=3"
     let cursor = try #require(try bed.get("/titles", query).json?["next_cursor"]?.string)
     #expect(try (bed.found(query) + bed.found(query + "&cursor=\(cursor)")).joined() == ids)
+  }
+
+  @Test(arguments: [true, false])
+  func aDraftThatAnImportPublishesIsNoRelease(isImport: Bool) throws {
+    bed.site.loop.pass(.seconds(7))
+    _ = try bed.importTitles(#"{"video_id":"a","title":"A","state":"draft"}"#)
+    let live = #"{"video_id":"a","title":"A","state":"live"}"#
+    _ = try isImport ? bed.importTitles(live) : bed.patch("a", live)
+    try bed.update(seconds: 2)
+    let title = try #require(bed.service.shelf["a"]?.card?.title)
+    #expect(title.publishedAtMilliseconds != nil && (title.editorsReleaseMilliseconds == nil) == isImport)
   }
 
   @Test func aNewEpisodeHasABadgeForTwoWeeks() throws {
