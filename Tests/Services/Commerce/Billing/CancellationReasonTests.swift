@@ -38,7 +38,8 @@ import Web
     for person in 1...3 { try cancel(as: person) }
     #expect(try answer(#"{"reason":"weather"}"#).status == 400)
     #expect(try answer(#"{"reason":"other","comment":"\#(String(repeating: "x", count: 1001))"}"#).status == 400)
-    #expect(try answer(#"{"reason":"other"}"#).status == 204 && answer(#"{"reason":"price"}"#).status == 204)
+    #expect(
+      try answer(#"{"reason":"other"}"#).status == 204 && answer(#"{"reason":"price","comment":""}"#).status == 204)
     #expect(try answer(#"{"reason":"quality","comment":"=1+1, \"no\""}"#, as: 2).status == 204)
     #expect(try lines() == [#""2027-01","price",1,"#, #""2027-01","quality",1,"'=1+1, ""no""""#])
   }

@@ -35,7 +35,7 @@ struct CancellationReason: APIObject {
 
   mutating func list(_ field: inout APIFields) {
     field("reason", &kind)
-    field("comment", &comment, "Up to 1,000 bytes.") { try $0.prose(maxBytes: 1000) }
+    field("comment", &comment, "Up to 1,000 bytes.") { $0.json == "" ? "" : try $0.prose(maxBytes: 1000) }
   }
 }
 
