@@ -72,7 +72,7 @@ private final class OneProfile: StatementRunner {
       // Its own account gets as far as what is missing here.
       let problem = try ask(route, token: site.token()).problem
       #expect(
-        [nil, "request", "no-download", "no-title", "no-episode", "no-row", "no-trailer"].contains(problem),
+        [nil, "request", "no-download", "no-title", "no-episode", "no-row", "no-trailer", "no-news"].contains(problem),
         "\(route.operation)")
     }
   }
