@@ -133,7 +133,7 @@ public struct MarkerRoutes {
     try marker.marker.validate(request.json)
     if let end = decision.toMilliseconds, let duration = try encode?.durationMilliseconds {
       guard marker.marker.fromMilliseconds < duration else {
-        throw request.json["from_ms"].refused("The video ends at \(duration).")
+        throw request.json["from_ms"].refused("The video ends at \(duration) ms.")
       }
       marker.marker.toMilliseconds = min(end, duration)
     }
