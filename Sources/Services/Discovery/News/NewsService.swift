@@ -103,6 +103,7 @@ public final class NewsService: Service, PlayCounter {
   }
 
   public func finish(_ restore: Restore) async throws {
+    try await SentNews.keep(in: restore, session)
     try await consents.keepWithdrawals(in: restore)
     try await Releases(session: session).forgetAll(untilMilliseconds: consents.clock.wallMilliseconds)
   }

@@ -2,6 +2,7 @@
 
 import Base
 import Sessions
+import Viewers
 import Web
 
 struct SentNews: APIObject {
@@ -35,6 +36,16 @@ struct SentNews: APIObject {
     SimpleStatement.batches(
       of: "INSERT INTO marquee.sent_news (user_id, video_id, sent_at) VALUES (?, ?, ?)",
       rows: videoIDs.map { [.uuid(userID), .text($0), .timestamp(atMilliseconds)] })
+  }
+
+  /// Repeats what was sent after the restored second, so that the next email is still a day later.
+  static func keep(in restore: Restore, _ session: AvailableSession) async throws {
+    try await restore.laterWrites?.eachRow(of: table, columns: ["sent_at"], clustering: []) { row in
+      guard row.state != .deleted, let userID = row.keyUUID(0), row.key.count > 1,
+        let time = row.milliseconds("sent_at"), try await session.read(NewsConsent.givenAt(by: userID)) != nil
+      else { return }
+      _ = try await session.execute(insert([row.keyText(1)], for: userID, atMilliseconds: time))
+    }
   }
 
   static func deleteAll(of userID: UUID) -> SimpleStatement {

@@ -37,7 +37,8 @@ final class BackedUpWrites: LaterWrites {
     let bases = try await work.target.bases().filter { $0.history >= plan.base.history }
     let reach = try await work.target.windows(of: bases).map(\.seconds.upperBound).reduce(plan.seconds, max)
     return "The target knows of revocations up to \(timeText(reach)). Repeat any later ones yourself: take-downs,"
-      + " removals of staff and CQL roles, sign-outs, password changes and lowered maturity levels."
+      + " removals of staff and CQL roles, sign-outs, password changes and lowered maturity levels. Viewers who"
+      + " unsubscribed later get news again."
   }
 
   func definitionChanges() async throws -> [LaterDefinitions.Change] {

@@ -12,13 +12,20 @@ import World
 
 @testable import News
 
-private struct LaterWithdrawal: LaterWrites {
-  let row: LaterRow
+private struct LaterNews: LaterWrites {
+  /// By table.
+  let rows: [String: LaterRow]
 
-  init(by userID: UUID, atMilliseconds: Int64) {
-    row = LaterRow(
-      key: [userID.bytes, withUnsafeBytes(of: atMilliseconds.bigEndian, Array.init)], state: .written,
-      values: ["choice": [Array("withdrawn".utf8)], "source": [Array("email".utf8)]])
+  /// Person 1 has withdrawn, and person 2 has had an email.
+  init(atMilliseconds: Int64) {
+    let time = withUnsafeBytes(of: atMilliseconds.bigEndian, Array.init)
+    rows = [
+      "news_consents": LaterRow(
+        key: [Company.id(1).bytes, time], state: .written,
+        values: ["choice": [Array("withdrawn".utf8)], "source": [Array("email".utf8)]]),
+      "sent_news": LaterRow(
+        key: [Company.id(2).bytes, Array("tides-3".utf8)], state: .written, values: ["sent_at": [time]]),
+    ]
   }
 
   func eachValue(of column: AccountColumn, _ visit: (UUID, String) async throws -> Void) {}
@@ -26,7 +33,7 @@ private struct LaterWithdrawal: LaterWrites {
   func eachRow(
     of table: ServiceTable, columns: [String], clustering: [String], _ visit: (LaterRow) async throws -> Void
   ) async throws {
-    try await visit(row)
+    if let row = rows[table.name] { try await visit(row) }
   }
 }
 
@@ -69,19 +76,21 @@ private struct LaterWithdrawal: LaterWrites {
   }
 
   @Test func aRestoreSendsNoOldNewsAndKeepsLaterWithdrawals() throws {
-    try bed.add(2)
+    for person in 2...3 { try bed.add(person) }
     company.stop(bed.service)
     // The old cluster announced it after the backup.
     bed.release("tides-3")
     bed.pass(hours: 30)
-    let later = LaterWithdrawal(by: Company.id(1), atMilliseconds: company.now - 1000)
+    let later = LaterNews(atMilliseconds: company.now - 1000)
     try company.loop.run { try await bed.service.finish(Restore(seconds: 0, laterWrites: later)) }
     _ = bed.node(named: "b")
     bed.pass(hours: 1)
     #expect(try bed.letters.count == 1 && !bed.wantsNews() && bed.wantsNews(2))
     bed.release("tides-4")
     bed.pass()
-    #expect(bed.recipients == ["1@example.org", "2@example.org"])
+    #expect(bed.recipients == ["1@example.org", "3@example.org"])
+    bed.pass(hours: 24)
+    #expect(bed.recipients == ["1@example.org", "2@example.org", "3@example.org"])
     #expect(bed.letters.last?.text.contains("has a new episode: S1:E4") == true)
   }
 
