@@ -107,6 +107,11 @@ private let films: [SearchDocument] = [
       $0.filter.admits = { $0 != scream }
     }
     #expect(hidden.hits.isEmpty && hidden.facets?.total == 0)
+    let beside = search("masked killer") {
+      $0.meanings = films.indices.map { $0 == scream || films[$0].id == "Ratatouille" ? 0.9 : 0.1 }
+      $0.filter.admits = { $0 != scream }
+    }
+    #expect(beside.hits.map(\.id) == ["Ratatouille"])
   }
 
   @Test(arguments: ["ironman", "man in black", "tomhanks", "80s horror", "totoro", "rats who cook for people"])
