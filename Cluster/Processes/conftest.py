@@ -6,7 +6,6 @@ import tempfile
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
-import driver_segments
 import parts
 import peer_software
 import pytest
@@ -46,7 +45,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(Pool(config))
-    driver_segments.install()
     if config.option.without_slow:
         config.option.markexpr = f"({config.option.markexpr}) and not slow" if config.option.markexpr else "not slow"
     if config.option.results:

@@ -1,48 +1,36 @@
-"""The tests' correction of the Python driver's reading of protocol v5 segments."""
+"""The stock Python driver reads protocol v5 segments packet by packet."""
 
-import io
-import random
+import os
+import subprocess
 
-import driver_segments
-from cassandra.connection import Connection, segment_codec_lz4
+import pytest
+from cassandra import ConsistencyLevel
+from cassandra.cluster import DefaultConnection
+from cassandra.connection import DefaultEndPoint
+from cassandra.protocol import QueryMessage
+from cluster import address
+from harness import running_cluster
+from slow_link import DEVICE, far, slow_link
+from steady_inserts import connect
 
-BODY = random.Random(1).randbytes(100)
-FRAME = bytes([0x85, 0, 0, 1, 8]) + len(BODY).to_bytes(4, "big") + BODY
-SEGMENT = io.BytesIO()
-segment_codec_lz4.encode(SEGMENT, FRAME)
-
-
-class Reader(Connection):
-    def __init__(self):
-        super().__init__(protocol_version=5)
-        self.compressor = segment_codec_lz4.compressor
-        self._enable_checksumming()
-        self.bodies = []
-        self.errors = []
-
-    def process_msg(self, _header, body):
-        self.bodies.append(body)
-
-    def defunct(self, error):
-        self.errors.append(error)
+# A full segment has 131,081 bytes. If the next one followed it in the same packet, then with packets of 971 bytes, the
+# 135th would end after four bytes of its header.
+MTU = 971 + 52
 
 
-def read(*pieces):
-    reader = Reader()
-    for piece in pieces:
-        reader._iobuf.write(piece)
-        reader.process_io_buffer()
-    return reader
-
-
-def failing_splits():
-    data = SEGMENT.getvalue()
-    return [at for at in range(1, len(data)) if read(data[:at], data[at:]).bodies != [BODY]]
-
-
-def test_a_segment_may_be_split_anywhere_and_damage_is_still_noticed(monkeypatch):
-    assert failing_splits() == []
-    (error,) = read(SEGMENT.getvalue().replace(BODY, BODY[::-1])).errors
-    assert "CRC mismatch on payload" in str(error)
-    monkeypatch.setattr(Connection, "_process_segment_buffer", driver_segments.STOCK_METHOD)
-    assert failing_splits(), "the driver has been fixed: delete driver_segments.py, and its mention in cql.md"
+@pytest.mark.slow
+def test_a_packet_never_ends_within_a_segments_header(directory):
+    body = os.urandom(150_000)
+    with running_cluster(directory), slow_link(9042, round_trip_ms=2, kbps=2000):
+        subprocess.run(["ip", "link", "set", DEVICE, "mtu", str(MTU)], check=True)
+        driver, session = connect([address(1)], "ONE")
+        with driver:
+            session.execute("CREATE KEYSPACE t WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
+            session.execute("CREATE TABLE t.pages (id int PRIMARY KEY, body blob)")
+            session.execute(session.prepare("INSERT INTO t.pages (id, body) VALUES (1, ?)"), [body])
+            node = DefaultEndPoint(far(address(1)), 9042)
+            connection = DefaultConnection.factory(node, 30, protocol_version=5, compression=False)
+            query = QueryMessage("SELECT body FROM t.pages", ConsistencyLevel.ONE)
+            for _ in range(3):
+                assert connection.wait_for_response(query, 30).parsed_rows == [(body,)]
+            connection.close()

@@ -49,6 +49,8 @@ import World
   private var sentOffset = 0
   /// What goes before `output`: buffers and files in order.
   private var pieces = PieceQueue()
+  /// The values of `sentBytes` at which a packet must end, in order.
+  private var recordEnds: ArraySlice<UInt64> = []
   private var isDirty = false
   private var isPaused = false
   private var hasEnded = false
@@ -120,6 +122,11 @@ import World
     if output.count > Self.maxMovedBytes { setOutputAside() }
     body(&output)
     markDirty()
+  }
+
+  func endRecord() {
+    let end = sentBytes + UInt64(queuedBytes)
+    if end > (recordEnds.last ?? sentBytes), pieces.fileBytes == 0 { recordEnds.append(end) }
   }
 
   /// Whether output waits for the kernel to take more.
@@ -271,10 +278,25 @@ import World
     send(unsafe bytes.span.bytes.extracting(offset..<bytes.count), hasMore: hasMore)
   }
 
-  /// One send. 0: the kernel takes nothing now.
+  /// One send for each record, until the kernel takes no more. Returns how much it has taken.
   /// - Parameter hasMore: a file follows at once, and should share a packet with these bytes.
   private func send(_ bytes: RawSpan, hasMore: Bool = false) -> Result<Int, WireFailure> {
-    let flags = Int32(MSG_NOSIGNAL) | (hasMore ? Int32(MSG_MORE) : 0)
+    var sent = 0
+    while let end = recordEnds.first, case let wanted = Int(end - sentBytes), wanted <= bytes.byteCount - sent {
+      switch send(bytes.extracting(sent..<(sent + wanted)), flags: Int32(MSG_EOR)) {
+      case .success(let count) where count < wanted: return .success(sent + count)
+      case .success(let count): sent += count
+      case .failure(let failure): return .failure(failure)
+      }
+      if recordEnds.count == 1 { recordEnds.removeAll(keepingCapacity: true) } else { recordEnds.removeFirst() }
+      if sent == bytes.byteCount { return .success(sent) }
+    }
+    return send(bytes.extracting(sent..<bytes.byteCount), flags: hasMore ? Int32(MSG_MORE) : 0).map { sent + $0 }
+  }
+
+  /// One send. 0: the kernel takes nothing now.
+  private func send(_ bytes: RawSpan, flags: Int32) -> Result<Int, WireFailure> {
+    let flags = flags | Int32(MSG_NOSIGNAL)
     while true {
       loop.counters.sends += 1
       let count = unsafe bytes.withUnsafeBytes { unsafe Glibc.send(socket, $0.baseAddress, $0.count, flags) }

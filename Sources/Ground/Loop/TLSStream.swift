@@ -95,6 +95,8 @@ import World
     markDirty()
   }
 
+  func endRecord() { if phase == .open, waiting.isEmpty { encrypt() } }
+
   private func appendWaiting(_ body: (inout ByteWriter) -> Void) {
     var writer = ByteWriter()
     if case .bytes(let last)? = waiting.last {

@@ -156,6 +156,9 @@ public protocol ByteStream: AnyObject {
   /// whatever else the tick appended.
   func withOutput(_ body: (inout ByteWriter) -> Void)
 
+  /// What is appended next begins a new TCP packet, or a new TLS record. Each such part costs a send.
+  func endRecord()
+
   /// Bytes appended but not yet taken by the kernel, files included.
   var queuedBytes: Int { get }
 
@@ -196,6 +199,7 @@ public protocol ByteStream: AnyObject {
 }
 
 extension ByteStream {
+  public func endRecord() {}
   public func certifies(_ address: String) -> Bool { false }
   public func certifies(host: UUID) -> Bool? { false }
 }

@@ -260,7 +260,14 @@ final class CQLConnection: StreamHandler {
   func seal() {
     guard !unsealed.isEmpty, let isCompressed = core.segments?.isCompressed else { return }
     let frames = unsealed.take()
-    stream?.withOutput { unsafe SegmentWriter.seal(frames.span.bytes, isCompressed: isCompressed, to: &$0) }
+    unsafe SegmentWriter.cut(frames.span.bytes, isCompressed: isCompressed) { range, isSelfContained in
+      stream?.withOutput {
+        unsafe SegmentWriter.append(
+          frames.span.bytes.extracting(range), isSelfContained: isSelfContained, isCompressed: isCompressed, to: &$0)
+      }
+      // cassandra-driver 3.30 loses its connection if one of its reads ends within a segment's header.
+      stream?.endRecord()
+    }
     if frames.count <= Self.maxKeptBytes { unsealed = ByteWriter(emptied: frames) }
     // Sealed frames may be so few bytes that the stream has nothing to tell when they are sent.
     goOn()

@@ -168,35 +168,42 @@ public struct SegmentReader: Sendable {
 // MARK: - Writing
 
 public enum SegmentWriter {
-  /// A shorter payload is stored as it is.
+  /// A shorter payload is stored as it is, and fits one packet. A longer one is always an LZ4 block,
+  /// because cassandra-driver 3.30 takes a stored segment for complete two bytes before its end.
   static let minCompressedBytes = 512
+  /// Its LZ4 block fits a segment, whatever its bytes.
+  private static let maxCompressedBytes = 130_500
 
   /// Wraps whole frames, as many in a segment as go in, and appends the segments.
   /// - Parameter frames: one after another, each with its true length in its header.
   public static func seal(_ frames: RawSpan, isCompressed: Bool, to writer: inout ByteWriter) {
+    cut(frames, isCompressed: isCompressed) { range, isSelfContained in
+      append(frames.extracting(range), isSelfContained: isSelfContained, isCompressed: isCompressed, to: &writer)
+    }
+  }
+
+  /// Visits the payload of each segment that `seal` would make.
+  public static func cut(
+    _ frames: RawSpan, isCompressed: Bool, _ visit: (_ payload: Range<Int>, _ isSelfContained: Bool) -> Void
+  ) {
+    let maxBytes = isCompressed ? maxCompressedBytes : SegmentHeader.maxPayloadBytes
     var start = 0
     var end = 0
     while end < frames.byteCount {
       let next = end + frameBytes(frames, at: end)
-      if next - start <= SegmentHeader.maxPayloadBytes {
+      if next - start <= maxBytes {
         end = next
         continue
       }
       if end > start {
-        append(frames.extracting(start..<end), isSelfContained: true, isCompressed: isCompressed, to: &writer)
+        visit(start..<end, true)
       } else {
-        while end < next {
-          let piece = min(SegmentHeader.maxPayloadBytes, next - end)
-          append(
-            frames.extracting(end..<(end + piece)), isSelfContained: false, isCompressed: isCompressed, to: &writer)
-          end += piece
-        }
+        for piece in stride(from: end, to: next, by: maxBytes) { visit(piece..<min(piece + maxBytes, next), false) }
+        end = next
       }
       start = end
     }
-    if end > start {
-      append(frames.extracting(start..<end), isSelfContained: true, isCompressed: isCompressed, to: &writer)
-    }
+    if end > start { visit(start..<end, true) }
   }
 
   private static func frameBytes(_ frames: RawSpan, at start: Int) -> Int {
@@ -211,13 +218,13 @@ public enum SegmentWriter {
 
   /// Appends one segment.
   /// - Parameter payload: at most 131,071 bytes.
-  static func append(
+  public static func append(
     _ payload: RawSpan, isSelfContained: Bool, isCompressed: Bool, to writer: inout ByteWriter
   ) {
     let length = payload.byteCount
     if isCompressed, length >= minCompressedBytes {
       let block = LZ4.compressed(payload)
-      if block.count < length {
+      if block.count <= SegmentHeader.maxPayloadBytes {
         SegmentHeader(payloadBytes: block.count, uncompressedBytes: length, isSelfContained: isSelfContained)
           .encode(isCompressed: true, to: &writer)
         writer.append(block)

@@ -90,6 +90,19 @@ import Testing
     #expect(exact.map(\.isSelfContained) == [true, true])
   }
 
+  @Test(arguments: [600, 130_491, 130_492, 131_062, 300_000])
+  func bytesThatDoNotCompressAreStillAnLZ4Block(bodyBytes: Int) throws {
+    var generator = SeededGenerator(seed: 11)
+    var writer = ByteWriter()
+    FrameHeader(version: .v5, isResponse: true, stream: 1, opcode: .result, bodyBytes: bodyBytes).encode(to: &writer)
+    for _ in 0..<bodyBytes { writer.uint8(UInt8(generator.below(256))) }
+    let segments = sealed(writer.bytes, isCompressed: true)
+    let head = Array(segments.prefix(8))
+    let header = try SegmentHeader(head.span.bytes, isCompressed: true)
+    #expect(header.uncompressedBytes == min(writer.count, 130_500) && header.payloadBytes > header.uncompressedBytes)
+    #expect(try read(segments, isCompressed: true) { $0 }.flatMap(\.payload) == writer.bytes)
+  }
+
   @Test func everyFlippedBitIsNoticed() throws {
     let frame = try #require(Hex.decode(options))
     for isCompressed in [false, true] {
