@@ -34,8 +34,11 @@ class Latte:
 
     def prepare(self, script, replicas, options=()):
         """Makes the table and fills it."""
-        self._run("schema", self.folder / script, "-P", f"rf={replicas}")
+        self.create(script, replicas)
         self.load(script, options)
+
+    def create(self, script, replicas):
+        self._run("schema", self.folder / script, "-P", f"rf={replicas}")
 
     def load(self, script, options=()):
         self._run("load", self.folder / script, *self.parameters(script), "-q", *options)
