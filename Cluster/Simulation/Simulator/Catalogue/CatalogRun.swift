@@ -54,6 +54,7 @@ public final class CatalogRun {
       try audience.check(site)
       try ConcurrentChanges(client, seed: report.seed).run()
       try round()
+      try viewers[0].remind(of: SimulatedEditor.series[0], probe())
       report.problems += client.uncovered.map { "the route \($0) names a title, but CatalogRun does not ask it" }
     } catch { report.problems.append((error as? OperatorFailure)?.text ?? "\(error)") }
     report.problems += site.cluster.problems

@@ -105,6 +105,13 @@ final class CatalogViewer {
       ask(probe, "trailer", title), "the trailer of \(name)", isGranted: probe.hasTrailer(title, for: viewer))
   }
 
+  /// These nodes send no email, so they take no reminder.
+  func remind(of id: String, _ probe: CatalogProbe) throws {
+    try probe.expect(ask(probe, "addReminder", id), "a reminder of \(probe.described(id))", isGranted: false)
+    try probe.expect(ask(probe, "reminders").json["video_ids"]?.array == [], "a refused reminder is listed")
+    try probe.expect(ask(probe, "removeReminder", id), "the removal of a reminder", isGranted: true)
+  }
+
   /// An episode's ID is also a word of its name.
   private func search(forEpisode id: String, _ probe: CatalogProbe) throws {
     let model = probe.model

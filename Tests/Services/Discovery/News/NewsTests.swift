@@ -151,7 +151,9 @@ import World
     company.add(title: "film") { $0.title = "<b>Film</b> {0}" }
     #expect(try company.ask(.put, "reminders/film").status == 204)
     #expect(try company.ask(.put, "reminders/tides").problem == "already-available")
+    try bed.add(2, level: "kids")
     #expect(try company.ask(.put, "reminders/none").status == 404)
+    #expect(try company.ask(.put, "reminders/film", as: 2).status == 404)
     #expect(try company.ask(.get, "reminders").json?["video_ids"]?.array == ["film"])
     bed.pass(hours: 1)
     #expect(bed.letters.isEmpty)
