@@ -39,7 +39,7 @@ PUBLIC = {
     "Sign-in by code": r"/api/v1/(oauth/.*|browser/device-.*)",
     "Renewing a session": r"/api/v1/(browser|sessions)/refresh|/staff-session/tokens",
     "Resetting a password": r"/api/v1/(password/forgotten|account/address|account/email.*/(confirmation|refusal))",
-    "`/media/`": r"/(media|api/v1/media-access|receipts|cancel)/.*",
+    "`/media/`": r"/(media|api/v1/media-access|receipts|cancel|unsubscribe)/.*",
     "`/cdn/`": r"/cdn/.*",
     "webhook": r"/api/v1/billing/webhooks",
     "reports on sources": r"/api/v1/steering/reports",
