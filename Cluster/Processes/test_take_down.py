@@ -53,9 +53,11 @@ def test_an_episode_is_taken_down_from_the_inbox_and_then_its_series(directory):
         desk.click("link", "Its series")
         desk.sees("Episodes and releases")
         heading_says(desk, "Live")
+        desk.click("button", "Publishing")
         take_down(desk, "whole series", "This stops the whole series Tides (tides), with its 2 episodes")
         assert [says("episodes", "tides"), says("show", "tides-1"), says("publish", "tides")] == [2, 1, 1]
+        desk.click("button", "Episodes")
         desk.until("document.querySelector('.schedule').textContent.split('Taken down').length == 3")
         photograph(desk, "taken-down")
         desk.click("link", "Titles")
-        desk.until("document.querySelector('[aria-label=Titles] td:nth-child(2)')?.textContent.includes('Taken down')")
+        desk.until("document.querySelector('[aria-label=Titles] td:nth-child(3)')?.textContent.includes('Taken down')")
