@@ -19,6 +19,8 @@ SCHEMA = [
     "CREATE TABLE shapes.orders (k bigint PRIMARY KEY, shop bigint, customer bigint, v text)",
     "CREATE INDEX ON shapes.orders (shop) USING 'sai'",
     "CREATE INDEX ON shapes.orders (customer) USING 'sai'",
+    "CREATE TABLE shapes.sales (shop bigint, id bigint, customer bigint, v blob, PRIMARY KEY (shop, id))",
+    "CREATE INDEX ON shapes.sales (customer) USING 'sai'",
     "CREATE TABLE shapes.users (k bigint PRIMARY KEY, team bigint, v text)",
     "CREATE MATERIALIZED VIEW shapes.members AS SELECT * FROM shapes.users WHERE team IS NOT NULL AND k IS NOT NULL"
     " PRIMARY KEY (team, k)",
@@ -71,6 +73,7 @@ FILLS = [
     Shape("maps", insert("maps", "k, m"), f"i, {entries(200)}", 200),
     Shape("nested", insert("nested", "k, places"), f"i, {PLACES}", 5000),
     Shape("orders", insert("orders", "k, shop, customer, v"), f"i, i % 2, i, {TEXT}", 60_000),
+    Shape("sales", insert("sales", "shop, id, customer, v"), "0, i, i, latte::blob(i, 200)", 50_000),
     Shape("users", insert("users", "k, team, v"), f"i, i / 100, {TEXT}"),
 ]
 
@@ -109,7 +112,13 @@ READS = [
         "a narrow index range", "SELECT k FROM shapes.orders WHERE customer >= ? AND customer < ?", "i, i + 10", 3000
     ),
     Shape(
-        "a wide index range's first rows", "SELECT k FROM shapes.orders WHERE customer >= 30000 LIMIT 10", "", 100, 1
+        "a wide index range's first rows", "SELECT k FROM shapes.orders WHERE customer >= 30000 LIMIT 10", "", 500, 1
+    ),
+    Shape(
+        "a wide index range that begins late in a partition",
+        "SELECT id FROM shapes.sales WHERE shop = 0 AND customer >= 30000 LIMIT 10",
+        operations=500,
+        limit=1,
     ),
     Shape("one row of a view", "SELECT * FROM shapes.members WHERE team = ? LIMIT 1", "r % 200", limit=1),
     Shape("100 rows of a view", "SELECT * FROM shapes.members WHERE team = ?", "r % 200", 2000, 1),

@@ -51,6 +51,7 @@ def main() -> int:
     parser.add_argument("--peers", required=True, help="the folder that holds latte/ and cassandra/")
     parser.add_argument("--only", nargs="+", default=[""], metavar="WORD", help="the shapes with one in their names")
     parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--flush", action="store_true", help="Cassandra flushes its memtables before the reads")
     arguments = parser.parse_args()
     shapes = [shape for shape in SHAPES if any(word in shape.name for word in arguments.only)]
     if not shapes:
@@ -58,11 +59,13 @@ def main() -> int:
 
     def measure(directory: Path) -> list[Bar]:
         bench = Bench(directory, arguments.peers, arguments.pairs)
-        with bench.periodic("shapes") as ours, bench.cassandra("shapes") as (_, theirs):
+        with bench.periodic("shapes") as ours, bench.cassandra("shapes") as (peer, theirs):
             for server in (ours, theirs):
                 server.latte.create(write_script(directory, FILLS[0]).script, 1)
                 for fill in FILLS:
                     server.cpu_us(write_script(directory, fill))
+            if arguments.flush:
+                peer._peer("nodetool", 1, "flush")
             bars = [compare(bench, ours, theirs, shape) for shape in shapes]
         return sorted(bars, key=lambda bar: -bar.found)
 
