@@ -62,6 +62,15 @@ import World
     #expect(bed.edges.urls.allSatisfy { $0.hasPrefix("http://a/probe?") || $0.hasPrefix("http://b/probe?") })
   }
 
+  @Test func theFirstEdgeOfAClusterWithoutACDNMustPassAProbeToo() throws {
+    let plain = try Bed()
+    plain.edges.faults["a"] = .silent
+    for name in names { try plain.add(name, site: name) }
+    try plain.pass(seconds: 25) { for name in names { plain.report(name, at: 0) } }
+    let offered = plain.service.edges(for: "10.0.0.1", isSecure: false, videoID: "x", playback: Company.id(1))
+    #expect(offered.map(\.id) == ["b"])
+  }
+
   @Test func oneNodeProbesAnEdgeEveryTenSecondsAndWritesNothing() throws {
     try addEdges()
     bed.edges.urls = []
