@@ -101,6 +101,8 @@ def test_the_plan_follows_the_plays_and_an_edge_serves_under_tls(directory):
         edges.reconfigure("edge-1", https_port=8443, certificate_file=certificate, private_key_file=key)
         origin = f"https://{fleet.edge_address('edge-1')}:8443"
         edges.run("edge", "update", "edge-1", "--url", origin, "--capacity", "6M", "--prefixes", "127.0.0.0/8")
+        # The nodes do not trust this authority, so their probes would fail.
+        edges.run("edge", "update", "edge-1", "--probe", "off")
         files = edges.publish({name: [SIZE] for name in ("a", "b", "c")})
         audience = viewers.make(cluster, ["GB"] * 5)
         for viewer in audience:
