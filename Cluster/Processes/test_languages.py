@@ -54,6 +54,19 @@ ARABIC = """<xliff xmlns="urn:oasis:names:tc:xliff:document:1.2" version="1.2">
     )
 )
 
+# Whether the untranslated "1 min" is drawn in that order.
+NUMBER_COMES_FIRST = """(() => {
+  const texts = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT)
+  while (texts.nextNode() && !texts.currentNode.data.includes('1 min'));
+  const left = offset => {
+    const range = new Range(), start = texts.currentNode.data.indexOf('1 min') + offset
+    range.setStart(texts.currentNode, start)
+    range.setEnd(texts.currentNode, start + 1)
+    return range.getBoundingClientRect().left
+  }
+  return left(0) < left(2)
+})()"""
+
 
 def sees_no_english(device, name):
     text = device.run(ALL_TEXTS)
@@ -130,4 +143,5 @@ def test_a_german_visitor_signs_up_searches_and_plays_without_english(directory)
         device.open(f"{SITE}/title/tides")
         device.sees("إبحار")
         device.find("heading", "المد والجزر")
+        assert device.run(NUMBER_COMES_FIRST)
         look(device, "arabic-title", SCREENS[:2], is_live=True)

@@ -57,8 +57,13 @@ export async function loadTexts() {
 /** `t("Edit {0}", name)`. Values are set apart, so that one which runs from right to left does not turn the sentence. */
 export function t(text, ...values) {
   const isolated = value => /[\u0590-\u08ff\u202a-\u202e]/.test(value) ? `\u2068${value}\u2069` : value
-  return (TABLES[language]?.[text] ?? text)
+  const translated = TABLES[language]?.[text]
+  const shown = (translated ?? text)
     .replace(/\{(\d|service)\}/g, (_, place) => isolated(place === "service" ? brand.name : values[place]))
+  // On a right-to-left page, a number or a mark at either end of an English text would move to its other end.
+  // compat isRightToLeft: the server's field, not a browser's
+  const wouldTurn = !translated && current()?.isRightToLeft && /^[^a-z]|[^a-z]$/i.test(shown)
+  return wouldTurn ? `\u2066${shown}\u2069` : shown
 }
 
 export const number = value => value.toLocaleString(language)
