@@ -96,6 +96,9 @@ def playback(viewer: Subscriber) -> Journey:
         position = stream | {"position_ms": 2000}
         yield viewer.call("PUT", "playback/heartbeat", position | {"lease": beat["lease"]}, case=case)
         yield viewer.call("PUT", "playback/position", position, case=case)
+        if video_id == SERIES:
+            following = {"video_id": SERIES, "episode_id": manifest["next_episode"]["episode_id"]}
+            yield viewer.call("POST", "playback/preparation", following | {"device": {"type": "web"}}, proof='"start"')
     yield viewer.call("POST", "playback/events", viewers.events(FEATURE) | stream)
     yield Call("GET", "streams", proof=stream_id)
     yield Call("PUT", f"streams/{stream_id}")
