@@ -12,6 +12,7 @@ from sample_service import Service
 
 INTERNODE_PORT = ":7000"
 IDLE_SECONDS = 20
+IDLE_WINDOWS = 4
 # The catalogue is swept once more after the tables have been created.
 SETTLE_SECONDS = 15
 METRICS = {
@@ -94,7 +95,12 @@ class WorkMeter:
         return work
 
     def measure_idle(self) -> None:
+        """A job in the idle window would be subtracted from every later second, so the quietest window counts."""
         time.sleep(SETTLE_SECONDS)
-        before = self.begin()
-        time.sleep(IDLE_SECONDS)
-        self.idle_per_second = self.since(before, time.monotonic() - before.at)
+        windows = []
+        for _ in range(IDLE_WINDOWS):
+            before = self.begin()
+            time.sleep(IDLE_SECONDS)
+            windows.append(self.since(before, time.monotonic() - before.at))
+        print("CPU µs in each idle second:", *(round(window["cpu_us"]) for window in windows), flush=True)
+        self.idle_per_second = min(windows, key=lambda window: window["cpu_us"])

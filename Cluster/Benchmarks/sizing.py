@@ -18,6 +18,7 @@ import figure_tables
 from api_client import Call, Client
 from bars import Bar, max_release_ratio, run_benchmark
 from certificates import Authority
+from cluster import expect
 from node_work import WorkMeter
 from paced_client import HTTPS_PORT, PacedClient
 from players import REFRESH_SECONDS, Playback, Player, add_players, expect_no_failures
@@ -86,6 +87,7 @@ def measure_side(directory: Path, arguments: argparse.Namespace, side: Side) -> 
         steady = measure_steady(side.name, playback, meter, arguments)
     steady.results.failures += steady.warm_up_failures
     expect_no_failures(f"{side.name}, streams", steady.results)
+    expect(steady.work["internode_packets"] > 0, f"{side.name}: the nodes were not idle when their idle work was taken")
     paced = figure_tables.origin() | {
         "nodes": nodes,
         "streams_per_node": streams,
