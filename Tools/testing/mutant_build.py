@@ -46,7 +46,11 @@ CHECKERS = {name: Edit(**fields) for name, fields in TABLES["checker"].items()}
 
 
 def edited_files() -> dict[str, str]:
-    texts = {"Sources/Ground/Base/Mutant.swift": SWITCH}
+    # The switch is in Base, which not every module imports.
+    imports = "self.imports = imports"
+    with_base = f'{imports} + (folder.hasSuffix("/Base") || imports.contains("Base") ? [] : ["Base"])'
+    package = (ROOT / "Package.swift").read_text().replace(imports, with_base)
+    texts = {"Sources/Ground/Base/Mutant.swift": SWITCH, "Package.swift": package}
     for name, edit in (MUTANTS | CHECKERS).items():
         text = texts.get(edit.file) or (ROOT / edit.file).read_text() + "import Base\n"
         if (count := text.count(edit.find)) != 1:
