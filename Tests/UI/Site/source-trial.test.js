@@ -87,3 +87,27 @@ Deno.test("a suspect segment comes from a node, once, and is reported if it diff
   assert.deepEqual([origins, findings()], [[NODES[0], EDGE], ["edge damaged video.mp4"]])
   assert.equal(link.distrust([part(0)]), false)
 })
+
+// The time of nodes only outlasts a test, so each of these first waits out the earlier ones'.
+Deno.test("a cache that was left within a segment is still a suspect, since its first bytes were appended", async () => {
+  const {link, part, origins, advance} = setUp(origin => origin === EDGE ? 40 : 8000)
+  await advance(30_000)
+  const {url, range} = part(100)
+  const reading = link.bytes(url, {range, signal: new AbortController().signal})
+  await advance(30_000)
+  await reading
+  assert.deepEqual(origins, [EDGE, NODES[0]])
+  assert.equal(link.distrust([part(100)]), true)
+  await advance(30_000)
+})
+
+Deno.test("a decode error that names no segment of a cache suspects the latest ones, once", async () => {
+  const {link, part, advance} = setUp(() => 8000)
+  await advance(120_000)
+  const {url, range} = part(200)
+  const reading = link.bytes(url, {range, signal: new AbortController().signal})
+  await advance(1000)
+  await reading
+  assert.deepEqual([link.distrust([part(201)]), link.distrust([part(201)])], [true, false])
+  await advance(30_000)
+})
