@@ -42,19 +42,20 @@ public struct ByteReader: ~Escapable {
   @inlinable public var remaining: Int { span.byteCount - offset }
   @inlinable public var isAtEnd: Bool { offset == span.byteCount }
 
-  @inlinable @_lifetime(self: copy self)
+  /// The bounds check for every read.
+  @inlinable @inline(always) @_lifetime(self: copy self)
   mutating func advance(_ count: Int) throws(DecodeError) -> Int {
     guard count >= 0 else { throw .badLength(count) }
-    guard count <= span.byteCount - offset else { throw .truncated }
+    guard count <= span.byteCount &- offset else { throw .truncated }
     let start = offset
-    position += count
+    position &+= count
     return start
   }
 
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func uint8() throws(DecodeError) -> UInt8 {
     let at = try advance(1)
-    return unsafe span.unsafeLoad(fromByteOffset: at, as: UInt8.self)
+    return unsafe span.unsafeLoad(fromUncheckedByteOffset: at, as: UInt8.self)
   }
 
   @_lifetime(self: copy self)
@@ -63,33 +64,33 @@ public struct ByteReader: ~Escapable {
   @inlinable @_lifetime(self: copy self)
   public mutating func uint16() throws(DecodeError) -> UInt16 {
     let at = try advance(2)
-    return UInt16(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt16.self))
+    return UInt16(bigEndian: unsafe span.unsafeLoadUnaligned(fromUncheckedByteOffset: at, as: UInt16.self))
   }
 
   @inlinable @_lifetime(self: copy self)
   public mutating func uint32() throws(DecodeError) -> UInt32 {
     let at = try advance(4)
-    return UInt32(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt32.self))
+    return UInt32(bigEndian: unsafe span.unsafeLoadUnaligned(fromUncheckedByteOffset: at, as: UInt32.self))
   }
 
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func uint64() throws(DecodeError) -> UInt64 {
     let at = try advance(8)
-    return UInt64(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt64.self))
+    return UInt64(bigEndian: unsafe span.unsafeLoadUnaligned(fromUncheckedByteOffset: at, as: UInt64.self))
   }
 
   @_lifetime(self: copy self)
   public mutating func int16() throws(DecodeError) -> Int16 { Int16(bitPattern: try uint16()) }
   @inlinable @_lifetime(self: copy self)
   public mutating func int32() throws(DecodeError) -> Int32 { Int32(bitPattern: try uint32()) }
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func int64() throws(DecodeError) -> Int64 { Int64(bitPattern: try uint64()) }
 
   @_lifetime(self: copy self)
   public mutating func uuid() throws(DecodeError) -> UUID { UUID(high: try uint64(), low: try uint64()) }
 
   /// An unsigned LEB128 integer, at most ten bytes.
-  @inlinable @inline(__always) @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func varint() throws(DecodeError) -> UInt64 {
     let first = try uint8()
     return first < 0x80 ? UInt64(first) : try varint(after: first)
@@ -116,7 +117,7 @@ public struct ByteReader: ~Escapable {
   }
 
   /// A varint that must fit an Int and be at most `max`: a count or a length in bytes.
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func count(max: Int) throws(DecodeError) -> Int {
     let raw = try varint()
     guard let value = Int(exactly: raw), value <= max else { throw .badLength(Int(clamping: raw)) }
@@ -141,7 +142,7 @@ public struct ByteReader: ~Escapable {
   @_lifetime(copy self)
   public func rest() -> RawSpan { span.extracting(offset..<span.byteCount) }
 
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(always) @_lifetime(self: copy self)
   public mutating func skip(_ count: Int) throws(DecodeError) { _ = try advance(count) }
 
   /// Passes these bytes if they come next; else reads nothing.
@@ -175,6 +176,7 @@ public struct ByteReader: ~Escapable {
   }
 
   /// Fails unless every byte was read.
+  @inlinable
   public func expectEnd() throws(DecodeError) {
     guard isAtEnd else { throw .badLength(remaining) }
   }

@@ -20,7 +20,11 @@ public struct ByteWriter: Sendable {
   public var count: Int { bytes.count }
   public var isEmpty: Bool { bytes.isEmpty }
 
-  public mutating func reserve(_ moreBytes: Int) { bytes.reserveCapacity(bytes.count + moreBytes) }
+  /// It grows as appending does, so that reserving for one piece after another does not copy all of them each time.
+  public mutating func reserve(_ moreBytes: Int) {
+    let needed = bytes.count + moreBytes
+    if needed > bytes.capacity { bytes.reserveCapacity(max(needed, 2 * bytes.count)) }
+  }
 
   /// Empties it and keeps the memory for the next use.
   public mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
@@ -53,8 +57,20 @@ public struct ByteWriter: Sendable {
   public mutating func int64(_ value: Int64) { uint64(UInt64(bitPattern: value)) }
   public mutating func uuid(_ value: UUID) { fixed((value.high.bigEndian, value.low.bigEndian)) }
 
+  @inline(always)
   private mutating func fixed<T: BitwiseCopyable>(_ value: T) {
-    unsafe withUnsafeBytes(of: value) { unsafe bytes.append(contentsOf: $0) }
+    unsafe append(count: MemoryLayout<T>.size) { unsafe $0.storeBytes(of: value, as: T.self) }
+  }
+
+  /// `fill` must write all of the new bytes.
+  @inline(always)
+  private mutating func append(count: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void) {
+    bytes.append(addingCapacity: count) { added in
+      unsafe added.withUnsafeMutableBufferPointer { buffer, initialized in
+        unsafe fill(UnsafeMutableRawBufferPointer(buffer))
+        initialized = count
+      }
+    }
   }
 
   /// An unsigned LEB128 integer.
@@ -84,6 +100,20 @@ public struct ByteWriter: Sendable {
   public mutating func append(utf8 text: String) {
     var text = text
     text.withUTF8 { unsafe bytes.append(contentsOf: $0) }
+  }
+
+  /// A part of the bytes after its length in four bytes, as CQL's native protocol has a value.
+  public mutating func value(_ more: [UInt8], _ part: Range<Int>) {
+    unsafe more.span.extracting(part).withUnsafeBytes { source in
+      unsafe append(count: 4 + source.count) { target in
+        unsafe target.storeBytes(of: Int32(clamping: source.count).bigEndian, as: Int32.self)
+        unsafe UnsafeMutableRawBufferPointer(rebasing: target[4...]).copyMemory(from: source)
+      }
+    }
+  }
+
+  public mutating func value(_ more: [UInt8]?) {
+    if let more { value(more, more.indices) } else { int32(-1) }
   }
 
   /// A varint length, then the bytes.
