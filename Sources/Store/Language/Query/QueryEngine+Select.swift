@@ -83,23 +83,25 @@ extension QueryEngine {
     let keyspace = table.keyspace
     let data = data
     let trace = options.trace
-    let request = { (command: ReadCommand, consistency: Consistency) in
-      ReadRequest(
-        keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
-    }
     if consistency.isSerial {
       guard let serial else { throw .server("Serial reads are not available on this node") }
       return { command, answer in
+        var read = ReadRequest(
+          keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
+        if case .partition = command.scope { return serial.readSerially(read, completion: answer) }
         // Nothing is decided about several partitions: there Cassandra takes the level for QUORUM.
-        guard case .partition = command.scope else {
-          let level: Consistency = consistency == .serial ? .quorum : .localQuorum
-          return data.read(request(command, level), completion: answer)
-        }
-        serial.readSerially(request(command, consistency), completion: answer)
+        read.consistency = consistency == .serial ? .quorum : .localQuorum
+        data.read(read, completion: answer)
       }
     }
     trace?.record("Executing read on \(keyspace).\(table.name)")
-    return { command, answer in data.read(request(command, consistency), completion: answer) }
+    let mayEndAtOnce = options.receiver != nil && trace == nil
+    return { command, answer in
+      var read = ReadRequest(
+        keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
+      read.mayEndAtOnce = mayEndAtOnce
+      data.read(read, completion: answer)
+    }
   }
 
   // MARK: - Indexes, views and masks

@@ -25,7 +25,13 @@ extension RequestCoordinator {
     }
     switch request.command.scope {
     case .partition(let key):
-      start(request, map, map.replicas(of: key.token), tries, completion: completion)
+      let replicas = map.replicas(of: key.token)
+      if request.mayEndAtOnce, isOwnReplicaEnough(map, replicas, request.consistency),
+        let response = transport.readAtOnce(request.command)
+      {
+        return completion(.success(response))
+      }
+      start(request, map, replicas, tries, completion: completion)
     case .range(let range, let cursor):
       let first = cursor.map { max(range.first, $0.key.token) } ?? range.first
       guard first <= range.last else { return completion(.success(ReadResponse(partitions: [], hasMore: false))) }
@@ -37,6 +43,17 @@ extension RequestCoordinator {
       }
       RangeScan(request.command, parts: parts, read: readPart, completion: completion).advance()
     }
+  }
+
+  /// Whether `start` would ask this node, and need no other answer.
+  private func isOwnReplicaEnough(_ map: ReplicaMap, _ indices: [Int], _ consistency: Consistency) -> Bool {
+    let requirement = map.requirement(consistency, local: localDatacenter(map))
+    let own = topology.localHostID
+    guard requirement.total == 1, requirement.each.isEmpty, !avoided.contains(own), !behind.contains(own) else {
+      return false
+    }
+    return topology.isAlive(own)
+      && indices.contains { map.members[$0].hostID == own && requirement.counts(map.datacenterOf[$0]) }
   }
 
   /// The nearest first: the local copy, which costs no message, then this datacenter's, then the others, dead ones left

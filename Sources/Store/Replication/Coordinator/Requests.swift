@@ -41,6 +41,8 @@ public struct ReadRequest {
   /// Where it may not take as long as others.
   public var deadline: Instant?
   public var trace: RequestTrace?
+  /// Whether it may succeed within the call, if this node's replica is enough and has the answer in memory.
+  public var mayEndAtOnce = false
 
   public init(
     keyspace: String, command: ReadCommand, consistency: Consistency, asksAll: Bool = false, deadline: Instant? = nil,
@@ -86,6 +88,8 @@ public protocol ReplicaTransport: AnyObject {
   func read(
     _ command: ReadCommand, at hostID: UUID, over lane: Lane,
     completion: @escaping (Result<ReadResponse, PeerFailure>) -> Void)
+  /// This node's own answer; nil if the read fails or would have to wait.
+  func readAtOnce(_ command: ReadCommand) -> ReadResponse?
   /// The digest of what `read` would answer.
   func readDigest(
     _ command: ReadCommand, at hostID: UUID, over lane: Lane,
@@ -94,6 +98,10 @@ public protocol ReplicaTransport: AnyObject {
   /// - Parameter stored: called later, once, if the hint was taken: whether it is stored, as the durability has it.
   /// - Returns: whether it is in the tick's batch; a hint that is refused (bound, window, full disk) is not.
   func keepHint(_ mutation: OutgoingMutation, for hostID: UUID, stored: ((Bool) -> Void)?) -> Bool
+}
+
+extension ReplicaTransport {
+  public func readAtOnce(_ command: ReadCommand) -> ReadResponse? { nil }
 }
 
 /// Where replicas are and which of them answer.

@@ -196,6 +196,13 @@ extension ReplicaCalls: ReplicaTransport {
     read(command, hostID, lane) { [tickEnd] outcome in tickEnd.wait { completion(outcome) } }
   }
 
+  public func readAtOnce(_ command: ReadCommand) -> ReadResponse? {
+    guard decisions?.holdsReads != true, !outdated.contains(localHostID),
+      readQueue.scheduler.mayRun(command.workload ?? .unspecified)
+    else { return nil }
+    return try? replica.store.inMemory(.first) { () throws(PeerFailure) in try replica.read(command) }
+  }
+
   public func readDigest(
     _ command: ReadCommand, at hostID: UUID, over lane: Lane,
     completion: @escaping (Result<UInt64, PeerFailure>) -> Void

@@ -24,6 +24,8 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
   var stores: [(host: UUID, done: (Result<Acknowledgement, PeerFailure>) -> Void)] = []
   var applies: [(host: UUID, done: (Result<Acknowledgement, PeerFailure>) -> Void)] = []
   var reads: [(Result<ReadResponse, PeerFailure>) -> Void] = []
+  /// Nil if this node's replica would have to wait.
+  var ownAnswer: ReadResponse? = ReadResponse(partitions: [], hasMore: false)
   var hints: [((Bool) -> Void)?] = []
   var takesHints = true
   /// The dates of the mutations that were sent.
@@ -65,6 +67,8 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
     log.append("read at \(hostID.low)\(lane == .bulk ? " in bulk" : "")")
     reads.append(completion)
   }
+
+  func readAtOnce(_ command: ReadCommand) -> ReadResponse? { ownAnswer }
 
   func readDigest(
     _ command: ReadCommand, at hostID: UUID, over lane: Lane,
@@ -116,6 +120,31 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
   func takeLog() -> [String] {
     defer { log = [] }
     return log
+  }
+}
+
+@Suite struct ImmediateReadTests {
+  @Test func onlyAHealthyOwnReplicaThatIsEnoughAnswersAtOnce() {
+    func isAnswered(_ level: Consistency, mayEndAtOnce: Bool = true, _ prepare: (CoordinatorBed) -> Void = { _ in })
+      -> Bool
+    {
+      let bed = CoordinatorBed()
+      prepare(bed)
+      let key = PartitionKey(token: 1, bytes: [1])
+      let command = ReadCommand(table: UUID(high: 5, low: 5), incarnation: 1, scope: .partition(key), nowInSeconds: 0)
+      var request = ReadRequest(keyspace: "k", command: command, consistency: level)
+      request.mayEndAtOnce = mayEndAtOnce
+      var hasEnded = false
+      bed.coordinator.read(request) { _ in hasEnded = true }
+      #expect(hasEnded == bed.takeLog().isEmpty, "a read that has not ended asks replicas")
+      return hasEnded
+    }
+    #expect(isAnswered(.one) && isAnswered(.localOne))
+    for level in [Consistency.two, .quorum, .localQuorum, .eachQuorum, .all] { #expect(!isAnswered(level)) }
+    #expect(!isAnswered(.one, mayEndAtOnce: false))
+    #expect(!isAnswered(.one) { $0.ownAnswer = nil })
+    #expect(!isAnswered(.one) { $0.coordinator.behind = [$0.localHostID] })
+    #expect(!isAnswered(.one) { $0.coordinator.avoided = [$0.localHostID] })
   }
 }
 

@@ -97,6 +97,16 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
     #expect(answered == [.streaming, .outside, .background])
   }
 
+  @Test func onlyAReadThatNeedNotWaitIsAnsweredAtOnce() throws {
+    let bed = try ReplicaBed()
+    bed.calls.apply(bed.mutation(1), at: bed.nodes[0].host) { _ in }
+    bed.net.pump()
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1))?.partitions.count == 1)
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1, table: UUID(random: 1, 1))) == nil)
+    bed.nodes[0].peers.world.scheduler.sliceNanoseconds = 0
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1)) == nil)
+  }
+
   @Test func aBusyReplicaDropsLateReadsButNoWrite() throws {
     let bed = try ReplicaBed()
     let node = bed.nodes[0]

@@ -47,31 +47,57 @@ struct IndexAccess {
   func read(
     _ commands: ArraySlice<ReadCommand>, _ completion: @escaping (Result<[ReadResponse], RequestFailure>) -> Void
   ) {
-    var found: [ReadResponse] = []
-    var bytes = 0
-    func readWave() {
-      let wave = commands.dropFirst(found.count).prefix(SelectRun.maxReadsAtOnce)
-      guard !wave.isEmpty, bytes < ReadResponse.portionBytes else { return completion(.success(found)) }
-      var results = [Result<ReadResponse, RequestFailure>?](repeating: nil, count: wave.count)
-      var left = wave.count
-      for (index, command) in wave.enumerated() {
-        readTable(command) { result in
-          results[index] = result
-          left -= 1
-          guard left == 0 else { return }
-          for case let result? in results {
-            guard case .success(let response) = result else { return completion(result.map { _ in [] }) }
-            found.append(response)
-            bytes = response.partitions.reduce(bytes) { $0 + $1.byteCount }
-          }
-          readWave()
-        }
-      }
-    }
-    readWave()
+    SideBySideReads(commands, read: readTable, completion: completion).proceed()
   }
 }
 
 extension ReadResponse {
   static var empty: ReadResponse { ReadResponse(partitions: [], hasMore: false) }
+}
+
+/// Answers may come within the asking, so it loops instead of recursing.
+private final class SideBySideReads {
+  private var unasked: ArraySlice<ReadCommand>
+  private let read: SelectRun.Read
+  private let completion: (Result<[ReadResponse], RequestFailure>) -> Void
+  private var responses: [ReadResponse] = []
+  private var failure: RequestFailure?
+  private var bytes = 0
+  private var awaited = 0
+  private var isAsking = false
+
+  init(
+    _ commands: ArraySlice<ReadCommand>, read: @escaping SelectRun.Read,
+    completion: @escaping (Result<[ReadResponse], RequestFailure>) -> Void
+  ) {
+    unasked = commands
+    self.read = read
+    self.completion = completion
+    responses.reserveCapacity(commands.count)
+  }
+
+  func proceed() {
+    isAsking = true
+    while awaited < SelectRun.maxReadsAtOnce, failure == nil, bytes < ReadResponse.portionBytes,
+      let command = unasked.popFirst()
+    {
+      let index = responses.count
+      responses.append(.empty)
+      awaited += 1
+      read(command) { self.take($0, at: index) }
+    }
+    isAsking = false
+    if awaited == 0 { completion(failure.map { .failure($0) } ?? .success(responses)) }
+  }
+
+  private func take(_ result: Result<ReadResponse, RequestFailure>, at index: Int) {
+    switch result {
+    case .success(let response):
+      responses[index] = response
+      bytes = response.partitions.reduce(bytes) { $0 + $1.byteCount }
+    case .failure(let reason): failure = failure ?? reason
+    }
+    awaited -= 1
+    if awaited == 0, !isAsking { proceed() }
+  }
 }
