@@ -160,6 +160,7 @@ TARGETS = {
             "Sources/Store/Topology/Membership/SchemaState.swift",
         ],
         "decoders": [
+            "Sources/Store/Model/Data/CellReader.swift",
             "Sources/Store/Model/Data/EntryCodec.swift",
             "Sources/Store/Storage/StorageKey.swift",
             "Sources/Store/Model/Data/ClusterMetadata+Codec.swift",

@@ -145,6 +145,7 @@ let decoderFiles = [
   "Sources/Services/Framework/HTTP/ByteRanges",
   "Sources/Services/Framework/HTTP/Target", "Sources/Services/Framework/HTTP/Dates",
   "Sources/Store/Language/CQL/Parser",
+  "Sources/Store/Model/Data/CellReader",
   "Sources/Store/Model/Data/EntryCodec", "Sources/Store/Model/Data/SchemaChange+Codec",
   "Sources/Store/Model/Data/SchemaParts+Codec",
   "Sources/Store/Model/Data/Schema+Codec", "Sources/Store/Model/Data/ClusterMetadata+Codec",

@@ -317,7 +317,7 @@ final class Sweep {
     if purged >= store.options.urgentDeadEntries { tally.purgedElements += purged }
     guard let value else { return }
     guard !row.isLive(nowInSeconds: nowSeconds) else {
-      for cell in row.cells where !cell.isLive(nowInSeconds: nowSeconds) {
+      for cell in row.spans where !cell.isLive(nowInSeconds: nowSeconds) {
         if let path = cell.path { noteTombstone(cell.localDeletionSeconds, bytes: path.count + 12) }
       }
       return

@@ -65,7 +65,7 @@ public struct PersonColumns {
       found = names(among: table.clustering, try ClusteringCodec.decode(entry.clustering, columns: table.clustering))
     }
     for column in columns where column.kind == .regular {
-      let value = try entry.row().cells.first { $0.column == column.id }?.value
+      let value = try entry.row().value(ofColumn: column.id)
       found += names(among: [column], [value ?? []])
     }
     return found

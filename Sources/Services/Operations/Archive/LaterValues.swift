@@ -194,7 +194,7 @@ extension Row {
     for var cell in cells where cell.timestampMicroseconds >= microseconds {
       guard let id = columnIDs[cell.column] else { continue }
       cell.column = id
-      result.cells.append(cell)
+      result.append(cell)
     }
     result.normalize()
     return result

@@ -8,7 +8,7 @@ public struct NewestRow {
   public private(set) var row = Row()
   public private(set) var deletion: Deletion?
 
-  fileprivate var cost: Int { row.cells.reduce(256) { $0 + 96 + ($1.value?.count ?? 0) + ($1.path?.count ?? 0) } }
+  fileprivate var cost: Int { 256 + 96 * row.spans.count + row.bytes.count }
 
   fileprivate mutating func add(_ other: Row) {
     var other = other

@@ -93,7 +93,7 @@ struct RowMerger {
     table.hideDropped(in: &row)
     guard row.isLive(nowInSeconds: nowSeconds) else { return nil }
     var values = shared
-    fill(&values, from: row.cells[...])
+    fill(&values, from: row)
     guard entry.kind == .row else {
       shared = values
       hasLiveStatics = true
@@ -106,16 +106,19 @@ struct RowMerger {
     return values
   }
 
-  private func fill(_ values: inout RowValues, from cells: ArraySlice<Cell>) {
-    var rest = cells
+  private func fill(_ values: inout RowValues, from row: Row) {
+    var rest = row.spans[...]
     while let cell = rest.first {
       let ofColumn = rest.prefix { $0.column == cell.column }
       rest = rest.dropFirst(ofColumn.count)
       guard Int(cell.column) < slots.count, let slot = slots[Int(cell.column)] else { continue }
       if columns[slot].type.isMultiCell {
-        values[slot] = columns[slot].type.collectionValue(of: ofColumn, nowInSeconds: nowSeconds)
+        var value = ByteWriter()
+        let isLive = columns[slot].type.writeCollection(
+          of: ofColumn, in: row.bytes, nowInSeconds: nowSeconds, to: &value)
+        values[slot] = isLive ? value.take() : nil
       } else if cell.isLive(nowInSeconds: nowSeconds) {
-        values[slot] = cell.value
+        values[slot] = cell.value.map { Array(row.bytes[$0]) }
       }
     }
   }

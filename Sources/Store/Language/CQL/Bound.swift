@@ -80,6 +80,8 @@ public struct EvaluationContext {
   public var random: () -> UInt64
   /// The token of a partition key in serialized form.
   public var token: ([UInt8]) -> Token
+  /// The columns' values in the document of an INSERT JSON, once it is parsed.
+  var document: [String: BoundValue]?
 
   public init(
     values: [BoundValue] = [], timestampMicroseconds: Int64, nowMicroseconds: Int64,
@@ -119,6 +121,8 @@ public final class BoundSelect: Sendable {
   public let plainSlots: [Int]?
   public let isDistinct: Bool
   public let isJSON: Bool
+  /// With `isJSON`: what precedes each column's value.
+  let jsonLabels: [[UInt8]]
   /// Rows are folded into one (or one a group) by `Aggregation`.
   public let isAggregate: Bool
   /// Empty without GROUP BY.
@@ -165,6 +169,7 @@ public final class BoundSelect: Sendable {
     plainSlots = slots.count == selectors.count ? slots : nil
     self.isDistinct = isDistinct
     self.isJSON = isJSON
+    jsonLabels = isJSON ? columns.map { CQLType.jsonLabel($0.name) } : []
     self.groupBy = groupBy
     isAggregate = selectors.contains { $0.hasAggregate } || !groupBy.isEmpty
     needsCellTimes = selectors.contains { $0.needsCellTimes }
@@ -211,39 +216,6 @@ public struct SelectPlan {
   public var indexed: IndexPlan?
 }
 
-/// When one element of a multi-cell collection was written, and how long it lives.
-public struct ElementTimes: Equatable, Sendable {
-  /// The element's key, a set's element, a list's place.
-  public var path: [UInt8]
-  public var writeTimeMicroseconds: Int64
-  /// Seconds left; nil where it does not expire.
-  public var timeToLiveSeconds: Int32?
-
-  public init(path: [UInt8], writeTimeMicroseconds: Int64, timeToLiveSeconds: Int32?) {
-    self.path = path
-    self.writeTimeMicroseconds = writeTimeMicroseconds
-    self.timeToLiveSeconds = timeToLiveSeconds
-  }
-}
-
-/// A row's values in the slots of `BoundSelect.fetched`.
-public struct RowValues {
-  public var values: [[UInt8]?]
-  /// Empty unless `needsCellTimes`; of the column's cell, nil where there is none.
-  public var writeTimesMicroseconds: [Int64?]
-  /// Seconds left; nil where the cell does not expire.
-  public var timesToLiveSeconds: [Int32?]
-  /// By slot, of a multi-cell collection with live elements: theirs, in the collection's order. Empty unless
-  /// `needsCellTimes`.
-  public var elementTimes: [Int: [ElementTimes]] = [:]
-
-  public init(values: [[UInt8]?], writeTimesMicroseconds: [Int64?] = [], timesToLiveSeconds: [Int32?] = []) {
-    self.values = values
-    self.writeTimesMicroseconds = writeTimesMicroseconds
-    self.timesToLiveSeconds = timesToLiveSeconds
-  }
-}
-
 // MARK: - Modifications
 
 public final class BoundModification: Sendable {
@@ -262,6 +234,10 @@ public final class BoundModification: Sendable {
   let isStaticOnly: Bool
   /// One row, and every operation sets one cell of it, in the order of column ids.
   let isPlainRow: Bool
+  /// The markers whose values are written as they are.
+  let valueMarkers: [Int]
+  /// Set for INSERT JSON with a marker.
+  let document: (marker: Int, reader: JSONDocument)?
   /// The IDs of the columns that have a vector index.
   let indexedVectors: [UInt16]
 
@@ -287,6 +263,12 @@ public final class BoundModification: Sendable {
       guard let column = table.column(named: index.column), case .vector = column.type else { return nil }
       return column.id
     }
+    if case .key(let choices) = keys.partition, case .one(.member(let marker, let reader, _))? = choices.first {
+      document = (marker, reader)
+    } else {
+      document = nil
+    }
+    valueMarkers = operations.compactMap { if case .set(.variable(let marker, _)) = $0.action { marker } else { nil } }
     needsRead = operations.contains(where: \.needsRead)
     let setsCells = operations.allSatisfy { operation in
       if case .set = operation.action {
@@ -296,7 +278,7 @@ public final class BoundModification: Sendable {
       }
     }
     isPlainRow =
-      setsCells && !isStaticOnly && !deletesRows
+      setsCells && kind != .delete && !isStaticOnly && operations.count <= UniformRowWriter.maxCells
       && (keys.namesOneRow || (keys.namesOnePartition && table.clustering.isEmpty))
   }
 }

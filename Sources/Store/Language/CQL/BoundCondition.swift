@@ -54,7 +54,7 @@ public struct ColumnTest: Sendable {
       }
       guard let value else { return false }
       return comparison == .contains
-        ? type.collection(value, contains: wanted) : type.element(of: value, key: wanted) != nil
+        ? type.collection(value[...], contains: wanted) : type.element(of: value[...], key: wanted) != nil
     case .comparison(let comparison, let term):
       let given = try Self.wanted(term, context)
       let wanted = try stored(given)
@@ -108,7 +108,7 @@ public struct ColumnTest: Sendable {
     switch type {
     case .map(_, let valueType):
       guard let place else { throw .invalid("Invalid null value for map element access") }
-      return (value.flatMap { type.element(of: $0, key: place) }, valueType)
+      return (value.flatMap { type.element(of: $0[...], key: place) }, valueType)
     case .list(let elementType):
       guard let place, let index = Values.int(place) else {
         throw .invalid("Invalid null value for list element access")

@@ -56,7 +56,7 @@ public indirect enum BoundSelector: Sendable {
   /// - Throws: `function` where a value cannot be computed.
   public func evaluate(_ row: RowValues, _ context: borrowing EvaluationContext) throws(CQLFailure) -> [UInt8]? {
     switch self {
-    case .column(let slot, _): return row.values[slot]
+    case .column(let slot, _): return row[slot].map(Array.init)
     case .writeTime(let slot): return row.writeTimesMicroseconds[slot].map(Values.bigint)
     case .timeToLive(let slot): return row.timesToLiveSeconds[slot].map { Values.int($0) }
     case .elementTimes(let slot, let selector): return try selector.evaluate(row, slot: slot, context)
@@ -72,11 +72,15 @@ public indirect enum BoundSelector: Sendable {
       for argument in arguments { values.append(try argument.evaluate(row, context)) }
       return try function.call(values, context)
     case .element(let inner, let key, let container):
-      guard let bytes = try inner.evaluate(row, context), let wanted = try key.evaluate(row, context) else {
-        return nil
-      }
+      guard let bytes = try inner.span(row, context), let wanted = try key.evaluate(row, context) else { return nil }
       return Self.element(of: bytes, at: wanted, container)
     }
+  }
+
+  /// The same, without copying a column's value.
+  public func span(_ row: RowValues, _ context: borrowing EvaluationContext) throws(CQLFailure) -> ArraySlice<UInt8>? {
+    if case .column(let slot, _) = self { return row[slot] }
+    return try evaluate(row, context)?[...]
   }
 
   /// The value as a slice's bound: what is unset bounds nothing.
@@ -85,19 +89,19 @@ public indirect enum BoundSelector: Sendable {
     return try evaluate(row, context)
   }
 
-  private static func element(of bytes: [UInt8], at key: [UInt8], _ container: CQLType) -> [UInt8]? {
+  private static func element(of bytes: ArraySlice<UInt8>, at key: [UInt8], _ container: CQLType) -> [UInt8]? {
     guard case .list = container.unfrozen else { return container.element(of: bytes, key: key) }
-    guard let parts = try? container.collectionElements(of: bytes), let index = Values.int(key).map(Int.init),
+    guard let parts = try? container.elementSpans(of: bytes), let index = Values.int(key).map(Int.init),
       parts.indices.contains(index)
     else { return nil }
-    return parts[index]
+    return Array(bytes[parts[index].value])
   }
 }
 
 extension BoundSelector {
   private static func slice(of bytes: [UInt8], from: [UInt8]??, to: [UInt8]??, _ container: CQLType) -> [UInt8]? {
     guard let parts = try? container.collectionElements(of: bytes), let key = container.keyType else { return nil }
-    let isMap = if case .map = container.unfrozen { true } else { false }
+    let isMap = container.isMap
     var kept: [[UInt8]] = []
     for index in stride(from: 0, to: parts.count, by: isMap ? 2 : 1) {
       guard key.isWithin(parts[index], from: from, to: to) else { continue }

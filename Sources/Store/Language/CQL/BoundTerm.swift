@@ -32,7 +32,8 @@ indirect enum BoundTerm: Sendable {
       }
       return value
     case .member(let index, let document, let column):
-      return try document.value(of: column, in: context.values[index])
+      if let values = context.document { return values[column.name] ?? document.absent(column) }
+      return try document.values(context.values[index])[column.name] ?? document.absent(column)
     default:
       return try composed(context).map { .bytes($0) } ?? .null
     }

@@ -41,7 +41,7 @@ extension ScalarFunction {
       return try arithmetic(sign, values[0], left, values[1], right)
     case .negate(let type):
       if AggregateFunction.isLong(type) { return type.negated(values[0]) }
-      if type == .float || type == .double { return Self.double(values[0], type).map { Self.bytes(-$0, as: type) } }
+      if type == .float || type == .double { return type.double(of: values[0][...]).map { Self.bytes(-$0, as: type) } }
       return try arithmetic(.subtract, Self.zero(type), type, values[0], type)
     case .move(let type, let isBackwards): return try moved(values[0], type, by: values[1], isBackwards: isBackwards)
     case .toJSON(let type): return Self.isNull(values[0], type) ? nullResult : Array(type.json(of: values[0]).utf8)
@@ -82,7 +82,7 @@ extension ScalarFunction {
   private func absolute(_ bytes: [UInt8], _ type: CQLType) throws(CQLFailure) -> [UInt8]? {
     if AggregateFunction.isLong(type) { return type.compare(bytes, type.zeroValue) < 0 ? type.negated(bytes) : bytes }
     if Self.isInteger(type) { return Values.integer(bytes).map { Self.bytes($0 < 0 ? 0 &- $0 : $0, as: type) } }
-    return Self.double(bytes, type).map { Self.bytes($0.magnitude, as: type) }
+    return type.double(of: bytes[...]).map { Self.bytes($0.magnitude, as: type) }
   }
 
   private func timeUUIDBound(_ bytes: [UInt8]) -> [UInt8]? {
@@ -145,14 +145,6 @@ extension ScalarFunction {
     return bytes(type == .bigint ? whole : Int64(Int32(clamping: whole)), as: type)
   }
 
-  static func double(_ bytes: [UInt8], _ type: CQLType) -> Double? {
-    switch type {
-    case .float: Values.float(bytes).map(Double.init)
-    case .double: Values.double(bytes)
-    default: Values.integer(bytes).map(Double.init)
-    }
-  }
-
   private func arithmetic(
     _ sign: ArithmeticOperator, _ a: [UInt8], _ left: CQLType, _ b: [UInt8], _ right: CQLType
   ) throws(CQLFailure) -> [UInt8]? {
@@ -173,7 +165,7 @@ extension ScalarFunction {
       }
       return Self.bytes(value, as: result)
     }
-    guard let x = Self.double(a, left), let y = Self.double(b, right) else { return nil }
+    guard let x = left.double(of: a[...]), let y = right.double(of: b[...]) else { return nil }
     let value: Double
     switch sign {
     case .add: value = x + y
@@ -264,7 +256,7 @@ extension ScalarFunction {
     if to == .date || to == .timestamp { return convert(bytes, from: from, to: to) }
     if to == .decimal || to == .varint || AggregateFunction.isLong(from) { return try castLong(bytes, from, to) }
     if isInteger(from) { return Values.integer(bytes).map { Self.bytes($0, as: to) } }
-    return double(bytes, from).map { Self.bytes($0, as: to) }
+    return from.double(of: bytes[...]).map { Self.bytes($0, as: to) }
   }
 
   private static func castLong(_ bytes: [UInt8], _ from: CQLType, _ to: CQLType) throws(CQLFailure) -> [UInt8]? {

@@ -65,14 +65,14 @@ extension ScalarFunction {
     let count = Int64(parts.count)
     if AggregateFunction.isLong(result) {
       var sum = NumberSum(result)
-      do throws(ValueError) { for part in parts { try sum.add(part) } } catch { throw .invalid(error.message) }
+      do throws(ValueError) { for part in parts { try sum.add(part[...]) } } catch { throw .invalid(error.message) }
       return average ? sum.average(of: count) : sum.sum
     }
     if Self.isInteger(result) {
       let sum = parts.reduce(Int64(0)) { $0 &+ (Values.integer($1) ?? 0) }
       return Self.bytes(average && count > 0 ? sum / count : sum, as: result)
     }
-    let sum = parts.reduce(0.0) { $0 + (Self.double($1, result) ?? 0) }
+    let sum = parts.reduce(0.0) { $0 + (result.double(of: $1[...]) ?? 0) }
     return Self.bytes(average && count > 0 ? sum / Double(count) : sum, as: result)
   }
 

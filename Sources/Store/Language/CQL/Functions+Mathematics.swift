@@ -13,7 +13,7 @@ extension ScalarFunction {
         throw .function("execution of 'system.\(function.rawValue)[\(type)]' failed: \(error.message)")
       }
     }
-    guard let x = double(bytes, type) else { return nil }
+    guard let x = type.double(of: bytes[...]) else { return nil }
     // A counter is a bigint.
     let type = type == .counter ? .bigint : type
     switch function {

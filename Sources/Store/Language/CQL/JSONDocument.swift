@@ -40,12 +40,10 @@ final class JSONDocument: Sendable {
     return values
   }
 
-  /// One column's value of the document that was bound.
-  func value(of column: Column, in bound: BoundValue) throws(CQLFailure) -> BoundValue {
-    guard case .bytes(let bytes) = bound, let text = Values.text(bytes) else {
-      throw .invalid("Got null for INSERT JSON values")
-    }
-    return try values(text)[column.name] ?? absent(column)
+  /// The same of the document that was bound.
+  func values(_ bound: BoundValue) throws(CQLFailure) -> [String: BoundValue] {
+    guard let text = bound.bytes.flatMap(Values.text) else { throw .invalid("Got null for INSERT JSON values") }
+    return try values(text)
   }
 
   func absent(_ column: Column) -> BoundValue {

@@ -110,8 +110,8 @@ extension BoundSelect {
   public func masked(_ row: RowValues) throws(CQLFailure) -> RowValues {
     var row = row
     for (slot, mask) in masks {
-      row.values[slot] = try MaskFunction(rawValue: mask.function)?.apply(
-        [row.values[slot]] + mask.arguments, fetched[slot].type)
+      let arguments = [row[slot].map(Array.init)] + mask.arguments
+      row.set(slot, to: try MaskFunction(rawValue: mask.function)?.apply(arguments, fetched[slot].type))
       // These name a set's elements and a map's keys.
       row.elementTimes[slot] = nil
     }

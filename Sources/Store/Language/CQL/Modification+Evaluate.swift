@@ -8,59 +8,6 @@
 import Base
 import Data
 
-/// Collects what statements of one execution do, so that a partition is one mutation and a row one entry.
-struct MutationBuilder {
-  /// What several statements do to one row; merged once, since a batch may change a row very often.
-  struct RowChanges {
-    private var first = Row()
-    private var others: [Row] = []
-
-    mutating func add(_ row: Row) { if first.isEmpty { first = row } else { others.append(row) } }
-
-    var merged: Row { others.isEmpty ? first : Row.merged([first] + others) }
-  }
-  struct Target {
-    var table: Table
-    var key: PartitionKey
-    var staticRow = RowChanges()
-    var rows: [[UInt8]: RowChanges] = [:]
-    var deletions: [Entry] = []
-  }
-  struct TargetID: Hashable {
-    var table: UUID
-    var key: PartitionKey
-  }
-  private var targets: [Target] = []
-  private var byID: [TargetID: Int] = [:]
-  var listSequence: UInt32 = 0
-
-  mutating func withTarget<Value>(
-    _ table: Table, _ key: PartitionKey, _ body: (inout Target) throws(CQLFailure) -> Value
-  ) throws(CQLFailure) -> Value {
-    let id = TargetID(table: table.id, key: key)
-    let index = byID[id] ?? targets.count
-    if index == targets.count {
-      targets.append(Target(table: table, key: key))
-      byID[id] = index
-    }
-    return try body(&targets[index])
-  }
-
-  func mutations() -> [Mutation] {
-    targets.map { target in
-      var entries = target.deletions
-      let staticRow = target.staticRow.merged
-      if !staticRow.isEmpty { entries.append(.staticRow(staticRow)) }
-      for (clustering, row) in target.rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-        entries.append(.row(clustering: clustering, row.merged))
-      }
-      return Mutation(
-        table: target.table.id, incarnation: target.table.incarnation,
-        partition: Partition(key: target.key, entries: entries))
-    }.filter { !$0.partition.entries.isEmpty }
-  }
-}
-
 /// The times of one modification's cells.
 struct WriteTimes {
   var timestampMicroseconds: Int64
@@ -73,14 +20,12 @@ struct WriteTimes {
     Deletion(timestampMicroseconds: timestampMicroseconds &+ offset, localDeletionSeconds: nowInSeconds)
   }
 
-  func cell(_ column: Column, path: [UInt8]? = nil, _ value: [UInt8]?) -> Cell {
-    value == nil
-      ? Cell(
-        column: column.id, path: path, timestampMicroseconds: timestampMicroseconds,
-        localDeletionSeconds: nowInSeconds, value: nil)
-      : Cell(
-        column: column.id, path: path, timestampMicroseconds: timestampMicroseconds,
-        ttlSeconds: timeToLiveSeconds, localDeletionSeconds: expirySeconds, value: value)
+  func cell<Bytes>(_ column: Column, path: Bytes? = nil, _ value: Bytes?) -> RowCell<Bytes> {
+    RowCell(
+      column: column.id, path: path, timestampMicroseconds: timestampMicroseconds,
+      ttlSeconds: value == nil ? 0 : timeToLiveSeconds,
+      localDeletionSeconds: value == nil ? nowInSeconds : expirySeconds,
+      value: value)
   }
 }
 
@@ -94,20 +39,21 @@ extension BoundModification {
   public func mutations(
     _ context: borrowing EvaluationContext, lists: CurrentLists? = nil
   ) throws(CQLFailure) -> [Mutation] {
-    if let mutation = try plainInsert(context) { return [mutation] }
+    if isPlainRow, document == nil {
+      guard let partition = try plainRow(try writeTimes(context, batchTimestamp: nil), context) else { return [] }
+      return [Mutation(table: table.id, incarnation: table.incarnation, partition: partition)]
+    }
     var builder = MutationBuilder()
     try add(to: &builder, context, batchTimestamp: nil, lists: lists)
     return builder.mutations()
   }
 
-  /// The common case without a builder: one row, each cell in its order.
-  private func plainInsert(_ context: borrowing EvaluationContext) throws(CQLFailure) -> Mutation? {
-    guard kind != .delete, isPlainRow, operations.count <= UniformRowWriter.maxCells else { return nil }
-    let times = try writeTimes(context, batchTimestamp: nil)
+  /// The common case: one row, each cell in its order. Nil if nothing is written.
+  private func plainRow(_ times: WriteTimes, _ context: borrowing EvaluationContext) throws(CQLFailure) -> Partition? {
     let key = try keys.onePartitionKey(context)
     let clustering = try keys.oneClustering(context)
     var size = 20 + operations.count * (times.timeToLiveSeconds > 0 ? 14 : 6)
-    for case .bytes(let bytes) in context.values { size += bytes.count }
+    for marker in valueMarkers { size += context.values[marker].bytes?.count ?? 0 }
     var row = UniformRowWriter(
       timestampMicroseconds: times.timestampMicroseconds, liveness: kind == .insert ? liveness(times) : nil,
       reserving: size)
@@ -115,15 +61,13 @@ extension BoundModification {
       guard case .set(let term) = operation.action else { preconditionFailure("not plain: \(operation)") }
       switch try term.evaluate(context) {
       case .unset: continue
-      case .null: row.append(times.cell(operation.column, nil))
+      case .null: row.append(times.cell(operation.column, nil), in: [])
       case .bytes(let bytes):
         if !indexedVectors.isEmpty { try checkIndexable(bytes, in: operation.column) }
-        row.append(times.cell(operation.column, bytes))
+        row.append(times.cell(operation.column, bytes.indices), in: bytes)
       }
     }
-    guard let value = row.take() else { return nil }
-    let partition = Partition(key: key, entries: [Entry(kind: .row, clustering: clustering, value: value)])
-    return Mutation(table: table.id, incarnation: table.incarnation, partition: partition)
+    return row.take().map { Partition(key: key, entries: [Entry(kind: .row, clustering: clustering, value: $0)]) }
   }
 
   private func checkIndexable(_ value: [UInt8], in column: Column) throws(CQLFailure) {
@@ -186,17 +130,19 @@ extension BoundModification {
   ) throws(CQLFailure) {
     precondition(!needsRead || lists != nil, "rows of \(table.name) were not read")
     let times = try writeTimes(context, batchTimestamp: batchTimestamp)
+    if let document, context.document == nil {
+      var parsed = copy context
+      parsed.document = try document.reader.values(context.values[document.marker])
+      return try add(to: &builder, parsed, batchTimestamp: batchTimestamp, lists: lists)
+    }
+    if isPlainRow {
+      if let partition = try plainRow(times, context) { builder.add(partition.entries, to: table, partition.key) }
+      return
+    }
     let partitionKeys = try keys.partitionKeys(context)
     if deletesRows {
       let deletions = try rowDeletions(times, context)
-      for key in partitionKeys {
-        try builder.withTarget(table, key) { (target) throws(CQLFailure) in
-          target.deletions += deletions.entries
-          for clustering in deletions.rows {
-            target.rows[clustering, default: MutationBuilder.RowChanges()].add(Row(deletion: times.deletion()))
-          }
-        }
-      }
+      for key in partitionKeys { builder.add(deletions, to: table, key) }
       return
     }
     var statics = Row()
@@ -218,13 +164,14 @@ extension BoundModification {
     if let lists {
       try addListChanges(lists, partitionKeys, clusterings, times, context, to: &builder)
     }
-    for key in partitionKeys {
-      try builder.withTarget(table, key) { (target) throws(CQLFailure) in
-        if !statics.isEmpty { target.staticRow.add(statics) }
-        guard !regular.isEmpty else { return }
-        for clustering in clusterings { target.rows[clustering, default: MutationBuilder.RowChanges()].add(regular) }
-      }
-    }
+    var entries = statics.isEmpty ? [] : [Entry.staticRow(statics)]
+    if !regular.isEmpty { entries += Self.entries(regular, at: clusterings) }
+    for key in partitionKeys { builder.add(entries, to: table, key) }
+  }
+
+  private static func entries(_ row: Row, at clusterings: [[UInt8]]) -> [Entry] {
+    let value = EntryCodec.encode(row)
+    return clusterings.map { Entry(kind: .row, clustering: $0, value: value) }
   }
 
   /// Elements by place or value: what changes differs from row to row.
@@ -236,34 +183,25 @@ extension BoundModification {
       let isStatic = operation.column.kind == .static
       for key in partitionKeys {
         for clustering in isStatic ? [[]] : clusterings {
-          var row = Row()
-          row.cells = try lists.changes(
-            of: operation, table: table.id, key: key, clustering: clustering, times, context)
+          var row = Row(
+            cells: try lists.changes(of: operation, table: table.id, key: key, clustering: clustering, times, context))
           if row.isEmpty { continue }
           row.normalize()
-          try builder.withTarget(table, key) { (target) throws(CQLFailure) in
-            if isStatic {
-              target.staticRow.add(row)
-            } else {
-              target.rows[clustering, default: MutationBuilder.RowChanges()].add(row)
-            }
-          }
+          builder.add([isStatic ? .staticRow(row) : .row(clustering: clustering, row)], to: table, key)
         }
       }
     }
   }
 
-  private func rowDeletions(
-    _ times: WriteTimes, _ context: borrowing EvaluationContext
-  ) throws(CQLFailure) -> (entries: [Entry], rows: [[UInt8]]) {
+  private func rowDeletions(_ times: WriteTimes, _ context: borrowing EvaluationContext) throws(CQLFailure) -> [Entry] {
     let deletion = times.deletion()
-    if keys.steps.isEmpty, keys.slices.isEmpty { return ([.partitionDeletion(deletion)], []) }
-    let covered = keys.steps.reduce(0) { $0 + $1.width }
-    if keys.slices.isEmpty, covered == table.clustering.count { return ([], try keys.wholeClusterings(context)) }
-    let entries = try keys.clusteringRanges(context).map {
+    if keys.steps.isEmpty, keys.slices.isEmpty { return [.partitionDeletion(deletion)] }
+    if keys.slices.isEmpty, keys.steps.reduce(0, { $0 + $1.width }) == table.clustering.count {
+      return Self.entries(Row(deletion: deletion), at: try keys.wholeClusterings(context))
+    }
+    return try keys.clusteringRanges(context).map {
       Entry.rangeDeletion(RangeDeletion(start: $0.start, end: $0.end, deletion: deletion))
     }
-    return (entries, [])
   }
 
   // MARK: - Operations
@@ -279,7 +217,7 @@ extension BoundModification {
       if case .unset = value { return }
       guard column.type.isMultiCell else {
         if !indexedVectors.isEmpty, let bytes = value.bytes { try checkIndexable(bytes, in: column) }
-        row.cells.append(times.cell(column, value.bytes))
+        row.append(times.cell(column, value.bytes))
         return
       }
       row.collectionDeletions.append(CollectionDeletion(column: column.id, deletion: times.deletion(offset: -1)))
@@ -291,29 +229,31 @@ extension BoundModification {
     case .remove(let term):
       guard let bytes = try term.evaluate(context).bytes, let key = column.type.keyType else { return }
       for element in try Self.parts(bytes, .set(key)) {
-        row.cells.append(times.cell(column, path: try Self.path(of: element, key), nil))
+        row.append(times.cell(column, path: try Self.path(of: element, key), nil))
       }
     case .setKey(let key, let term):
       let value = try term.evaluate(context)
       if case .unset = value { return }
-      row.cells.append(times.cell(column, path: try Self.path(key, column, context), value.bytes))
+      row.append(times.cell(column, path: try Self.path(key, column, context), value.bytes))
     case .deleteColumn:
       if column.type.isMultiCell {
         row.collectionDeletions.append(CollectionDeletion(column: column.id, deletion: times.deletion()))
       } else {
-        row.cells.append(times.cell(column, nil))
+        row.append(times.cell(column, nil))
       }
     case .deleteKey(let key):
       if case .set = column.type, case .unset = try key.evaluate(context) { return }
-      row.cells.append(times.cell(column, path: try Self.path(key, column, context), nil))
+      row.append(times.cell(column, path: try Self.path(key, column, context), nil))
     case .setField(let path, let term):
       let value = try term.evaluate(context)
-      if value != .unset { row.cells.append(times.cell(column, path: path, value.bytes)) }
+      if value != .unset { row.append(times.cell(column, path: path, value.bytes)) }
     case .increment(let term, let isNegative):
       guard var amount = try Self.increment(term, isNegative: isNegative, context) else { return }
       // A statement may name a counter twice.
-      if row.cells.last?.column == column.id { amount &+= row.cells.removeLast().value.flatMap(Values.bigint) ?? 0 }
-      row.cells.append(times.cell(column, Values.bigint(amount)))
+      if row.spans.last?.column == column.id, let earlier = row.spans.removeLast().value {
+        amount &+= Values.integer(row.bytes[earlier]) ?? 0
+      }
+      row.append(times.cell(column, Values.bigint(amount)))
     case .setIndex, .deleteIndex, .removeValues: preconditionFailure("\(column.name) was not read")
     }
   }
@@ -361,27 +301,32 @@ extension BoundModification {
     guard let bytes else { return }
     if case .user = column.type {
       for (position, field) in ((try? column.type.tupleParts(of: bytes)) ?? []).enumerated() where field != nil {
-        row.cells.append(times.cell(column, path: UserType.path(of: position), field))
+        row.append(times.cell(column, path: UserType.path(of: position), field))
       }
       return
     }
-    let parts = try Self.parts(bytes, column.type)
-    switch column.type {
-    case .set(let key):
-      for part in parts { row.cells.append(times.cell(column, path: try Self.path(of: part, key), [])) }
-    case .map(let key, _):
-      for index in stride(from: 0, to: parts.count, by: 2) {
-        row.cells.append(times.cell(column, path: try Self.path(of: parts[index], key), parts[index + 1]))
-      }
-    default:
-      let count = UInt32(truncatingIfNeeded: parts.count)
+    let elements: [ElementSpan]
+    do throws(ValueError) { elements = try column.type.elementSpans(of: bytes[...]) } catch {
+      throw .invalid(error.message)
+    }
+    let offset = row.store(bytes).lowerBound
+    guard let key = column.type.keyType else {
+      let count = UInt32(truncatingIfNeeded: elements.count)
       let whole = isWhole ? WholeList(writtenMicroseconds: times.timestampMicroseconds, bytes) : nil
-      for (index, part) in parts.enumerated() {
-        let offset = UInt32(truncatingIfNeeded: index)
-        let place = isPrepend ? UInt32.max &- (sequence &+ count &- 1 &- offset) : sequence &+ offset
-        row.cells.append(times.cell(column, path: Self.listPath(place, isPrepend: isPrepend, whole, context), part))
+      let first = isPrepend ? UInt32.max &- (sequence &+ count &- 1) : sequence
+      for (index, element) in elements.enumerated() {
+        let path = row.store(Self.listPath(first &+ UInt32(index), isPrepend: isPrepend, whole, context))
+        row.spans.append(times.cell(column, path: path, element.value.shifted(by: offset)))
       }
       sequence = sequence &+ count
+      return
+    }
+    let isTrimmed = key.mentionsUserType
+    let isMap = column.type.isMap
+    for element in elements {
+      let path =
+        isTrimmed ? row.store(try Self.path(of: Array(bytes[element.key]), key)) : element.key.shifted(by: offset)
+      row.spans.append(times.cell(column, path: path, isMap ? element.value.shifted(by: offset) : 0..<0))
     }
   }
 

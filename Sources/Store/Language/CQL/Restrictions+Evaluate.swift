@@ -389,16 +389,10 @@ extension BoundSelect {
   }
 
   /// The one column of SELECT JSON out of the values of `columns`.
-  public func json(_ values: [[UInt8]?]) -> [UInt8] {
-    var writer = ByteWriter()
-    writer.append("{")
-    for (index, column) in columns.enumerated() {
-      if index > 0 { writer.append(", ") }
-      JSON.write(CQLType.jsonName(column.name), to: &writer)
-      writer.append(": ")
-      writer.append(utf8: column.type.json(of: values[index]))
+  public func writeJSON(_ values: [[UInt8]?], to writer: inout ByteWriter) {
+    writer.list("{", columns.indices, "}") { index, writer in
+      writer.append(jsonLabels[index])
+      columns[index].type.writeJSON(of: values[index], to: &writer)
     }
-    writer.append("}")
-    return writer.take()
   }
 }

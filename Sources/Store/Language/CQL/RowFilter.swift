@@ -24,22 +24,22 @@ public struct RowFilter: Sendable {
 
   /// Whether a row passes every check; a null passes none.
   public func matches(_ row: RowValues) -> Bool {
-    checks.allSatisfy { check in row.values[check.slot].map { check.passes($0) } ?? false }
+    checks.allSatisfy { check in row[check.slot].map { check.passes($0) } ?? false }
   }
 }
 
 extension RowFilter.Check {
-  func passes(_ value: [UInt8]) -> Bool {
+  func passes(_ value: ArraySlice<UInt8>) -> Bool {
     switch test {
-    case .membership(let values): return values.contains { type.compare(value, $0) == 0 }
+    case .membership(let values): return values.contains { type.compare(value, $0[...]) == 0 }
     case .entry(let key, let wanted):
       return type.element(of: value, key: key).map { type.elementType?.compare($0, wanted) == 0 } ?? false
     case .like(let patterns):
-      let terms = analyzer?.terms(value) ?? [value]
+      let terms = analyzer?.terms(Array(value)) ?? [Array(value)]
       return patterns.allSatisfy { terms.contains(where: $0.matches) }
     case .comparison(let comparison, let wanted) where comparison == .contains || comparison == .containsKey:
       if let analyzer {
-        let parts = (try? type.collectionElements(of: value)) ?? []
+        let parts = (try? type.collectionElements(of: Array(value))) ?? []
         let width = type.unfrozen.innerTypes.count
         return stride(from: comparison == .contains ? width - 1 : 0, to: parts.count, by: width).contains {
           analyzer(parts[$0]) == wanted
@@ -48,7 +48,7 @@ extension RowFilter.Check {
       return comparison == .contains
         ? type.collection(value, contains: wanted) : type.element(of: value, key: wanted) != nil
     case .comparison(let comparison, let bound):
-      return comparison.holds(order: type.compare(analyzer?(value) ?? value, bound)) ?? false
+      return comparison.holds(order: type.compare(analyzer?(Array(value))[...] ?? value, bound[...])) ?? false
     }
   }
 }

@@ -148,18 +148,19 @@ final class ConditionalWrite {
   private func holds(_ member: Member) throws -> Bool {
     let condition = member.modification.condition
     if condition.isNone { return true }
-    let shared = try rows.map(member.layout.shared) ?? RowLayout.Shared()
-    let entry = rows?.entries.first { $0.kind == .row && $0.clustering == member.subject }
-    let row = try entry.map(member.layout.row)
-    let isThere =
-      member.subject == nil
-      ? shared.statics?.isLive(nowInSeconds: nowInSeconds) ?? false : row?.isLive(nowInSeconds: nowInSeconds) ?? false
+    var found = RowValues()
+    try member.layout.begin(rows, in: &found)
+    if let entry = rows?.entries.first(where: { $0.kind == .row && $0.clustering == member.subject }) {
+      try member.layout.read(entry, into: &found.row)
+    }
+    let isThere = (member.subject == nil ? found.statics : found.row).isLive(nowInSeconds: nowInSeconds)
     switch condition {
     case .none: return true
     case .exists: return isThere
     case .notExists: return !isThere
     case .columns(let tests):
-      let values = try member.layout.values(shared, clustering: nil, row, nowInSeconds: nowInSeconds).values
+      try member.layout.locate(&found, clustering: nil, nowInSeconds: nowInSeconds)
+      let values = found.values
       let columns = condition.columns ?? []
       // What cannot be compared is said whatever the others are.
       let outcomes = try tests.map { test in
@@ -211,33 +212,18 @@ struct ConditionalRefusal {
   }
 
   func result(_ partition: Partition?, nowInSeconds: Int64) throws(DecodeError) -> QueryResult {
-    var rows: [[[UInt8]?]] = []
-    if let partition {
-      var shared = try layout.shared(partition)
-      shared.statics?.cells.removeAll { !known.contains($0.column) }
-      for entry in partition.entries where entry.kind == .row {
-        var row = try layout.row(entry)
-        guard row.isLive(nowInSeconds: nowInSeconds) else { continue }
-        row.cells.removeAll { !known.contains($0.column) }
-        rows.append(try layout.values(shared, clustering: entry.clustering, row, nowInSeconds: nowInSeconds).values)
-      }
-      if rows.isEmpty, shared.statics?.isLive(nowInSeconds: nowInSeconds) ?? false {
-        rows.append(try layout.values(shared, clustering: nil, nil, nowInSeconds: nowInSeconds).values)
-      }
-    }
+    var rows: [RowValues] = []
+    if let partition { rows = try layout.liveRows(of: partition, nowInSeconds: nowInSeconds, isShown: known.contains) }
     guard !rows.isEmpty else { return Self.result([applied], [[Values.boolean(false)]]) }
     let shown = columns.map {
       ResultColumn(keyspace: applied.keyspace, table: applied.table, name: $0.name, type: $0.type)
     }
-    return Self.result([applied] + shown, rows.map { [Values.boolean(false)] + $0 })
+    return Self.result([applied] + shown, rows.map { [Values.boolean(false)] + $0.values })
   }
 
   private static func result(_ columns: [ResultColumn], _ rows: [[[UInt8]?]]) -> QueryResult {
     var result = ResultRows(columns: ResultColumns(columns), rowCount: rows.count)
-    for value in rows.joined() {
-      result.cells.int32(value.map { Int32(clamping: $0.count) } ?? -1)
-      if let value { result.cells.append(value) }
-    }
+    for value in rows.joined() { result.cells.value(value) }
     return QueryResult(.rows(result))
   }
 }

@@ -66,7 +66,7 @@ public final class PreparedStatement: Sendable {
       hasAttachments = false
       return
     }
-    layout = RowLayout(select)
+    layout = RowLayout(table: select.table, fetched: select.fetched, needsTimes: select.needsCellTimes)
     readsSystemTable = SystemSchema.names.contains(select.table.keyspace)
     readsTraces = select.table.keyspace == Schema.traces.name
     let table = select.table

@@ -26,10 +26,7 @@ public struct ResultRows: Sendable {
   }
 
   mutating func append(_ row: [[UInt8]?]) {
-    for value in row {
-      cells.int32(Int32(value?.count ?? -1))
-      if let value { cells.append(value) }
-    }
+    for value in row { cells.value(value) }
     rowCount += 1
   }
 }

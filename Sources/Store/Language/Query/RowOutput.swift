@@ -7,118 +7,127 @@ import Data
 import Sessions
 
 struct RowOutput {
+  private typealias Cells = [[UInt8]?]
+
   private let request: SelectRequest
   private var rows: ResultRows
-  /// Rows that wait for their order (ORDER BY over several partitions), and what a group's first row stands for.
-  private var waiting: [(row: RowValues, folded: [[UInt8]?]?)] = []
+  /// Rows that wait for their order (ORDER BY over several partitions), with their values of it.
+  private var waiting: [(sortKey: Cells, shown: Cells)] = []
   /// The nearest rows so far, for ANN OF.
-  private var nearest: [(rank: UInt32, row: RowValues)] = []
+  private var nearest: [(rank: UInt32, shown: Cells)] = []
   private var waitingBytes = 0
   private var aggregation: Aggregation?
-  /// The first row of the group that is open.
-  private var group: RowValues?
+  /// The open group's values of GROUP BY; nil if none is open.
+  private var groupKey: [ArraySlice<UInt8>?]?
+  private var groupSortKey: Cells = []
+  /// Set if rows are shown as they are.
+  private let plainSlots: [Int]?
 
   init(_ request: SelectRequest) {
     self.request = request
+    let select = request.select
     rows = ResultRows(columns: request.columns)
-    if request.select.isAggregate { aggregation = Aggregation(request.select) }
+    if select.isAggregate { aggregation = Aggregation(select) }
+    plainSlots = select.isJSON || select.isAggregate || select.isSorted || request.isMasked ? nil : select.plainSlots
   }
 
   /// Memory it holds.
   var byteCount: Int { rows.cells.count + waitingBytes }
 
-  mutating func add(_ row: RowValues) throws(QueryFailure) {
-    if aggregation != nil {
-      if group == nil { group = row }
-      let shown = request.isMasked ? try masked(row) : row
-      do throws(CQLFailure) { try aggregation?.add(shown, request.context) } catch { throw QueryFailure(error) }
-      return
-    }
-    guard request.select.isSorted else { return try write(row) }
-    if let slot = request.select.nearest?.slot { keepIfNear(row, slot: slot) } else { wait(row, nil) }
+  /// Reserves memory for a partition's rows.
+  mutating func expect(_ entries: [Entry], maxRows: Int) {
+    guard rows.cells.isEmpty, let plainSlots, !entries.isEmpty else { return }
+    let rowBytes = entries[entries.count - 1].byteCount + 8 * plainSlots.count
+    rows.cells.reserve(min(min(entries.count, maxRows) * rowBytes, 64 << 10))
   }
 
-  /// As `PlainRowWriter.write`; nil if the statement's rows need more than that.
-  mutating func addPlain(
-    _ entries: [Entry], _ shared: RowLayout.Shared, maxRows: Int, maxBytes: Int
-  ) throws(DecodeError) -> PlainRowWriter.Written? {
-    guard !request.isMasked, request.plan.filter.isEmpty else { return nil }
-    return try request.layout.plainWriter?.write(
-      entries, keyValues: shared.keyValues, nowInSeconds: request.context.nowInSeconds, maxRows: maxRows,
-      maxBytes: maxBytes, to: &rows)
+  mutating func add(_ row: RowValues) throws(QueryFailure) {
+    if let plainSlots {
+      row.write(plainSlots, to: &rows.cells)
+      rows.rowCount += 1
+    } else if request.select.isAggregate {
+      try aggregate(row)
+    } else if let slot = request.select.nearest?.slot {
+      try keepIfNear(row, slot: slot)
+    } else if request.select.isSorted {
+      wait(try shown(row), sortKey: sortKey(row))
+    } else {
+      write(try shown(row))
+    }
   }
 
   mutating func finish() throws(QueryFailure) -> ResultRows {
     if request.select.groupBy.isEmpty { try writeFolded() } else { _ = try endGroup() }
     guard request.select.isSorted else { return rows }
-    for (_, row) in nearest { try write(row) }
-    let sorted = waiting.sorted { precedes($0.row, $1.row) }
-    for (row, folded) in sorted.prefix(request.plan.limit ?? .max) {
-      if let folded { write(folded) } else { try write(row) }
-    }
+    for row in nearest { write(row.shown) }
+    let sorted = waiting.sorted { precedes($0.sortKey, $1.sortKey) }
+    for row in sorted.prefix(request.plan.limit ?? .max) { write(row.shown) }
     return rows
   }
 
-  private mutating func wait(_ row: RowValues, _ folded: [[UInt8]?]?) {
-    waiting.append((row, folded))
-    waitingBytes += Self.byteCount(row.values + (folded ?? []))
+  private mutating func wait(_ shown: Cells, sortKey: Cells) {
+    waiting.append((sortKey, shown))
+    waitingBytes += Self.byteCount(sortKey) + Self.byteCount(shown)
   }
 
-  private static func byteCount(_ values: [[UInt8]?]) -> Int { values.reduce(0) { $0 + 16 + ($1?.count ?? 0) } }
+  private static func byteCount(_ values: Cells) -> Int { values.reduce(0) { $0 + 16 + ($1?.count ?? 0) } }
 
-  private mutating func keepIfNear(_ row: RowValues, slot: Int) {
-    guard let vector = row.values[slot], let rank = request.plan.indexed?.scorer?.rank(vector) else { return }
-    nearest.insert((rank, row), at: (nearest.lastIndex { $0.rank <= rank } ?? -1) + 1)
-    waitingBytes += Self.byteCount(row.values)
-    if nearest.count > request.plan.limit ?? 0 { waitingBytes -= Self.byteCount(nearest.removeLast().row.values) }
+  private mutating func keepIfNear(_ row: RowValues, slot: Int) throws(QueryFailure) {
+    guard let vector = row[slot], let rank = request.plan.indexed?.scorer?.rank(Array(vector)) else { return }
+    let limit = request.plan.limit ?? 0
+    let place = (nearest.lastIndex { $0.rank <= rank } ?? -1) + 1
+    guard place < limit else { return }
+    nearest.insert((rank, try shown(row)), at: place)
+    waitingBytes += Self.byteCount(nearest[place].shown)
+    if nearest.count > limit { waitingBytes -= Self.byteCount(nearest.removeLast().shown) }
   }
 
   // MARK: - Values
 
-  private func masked(_ row: RowValues) throws(QueryFailure) -> RowValues {
-    do throws(CQLFailure) { return try request.select.masked(row) } catch { throw QueryFailure(error) }
-  }
-
-  private mutating func write(_ row: RowValues) throws(QueryFailure) {
-    if request.isMasked { try write(shown: try masked(row)) } else { try write(shown: row) }
-  }
-
-  private mutating func write(shown row: RowValues) throws(QueryFailure) {
-    if let slots = request.select.plainSlots, !request.select.isJSON {
-      for slot in slots { append(row.values[slot]) }
-      rows.rowCount += 1
-      return
-    }
-    var values: [[UInt8]?] = []
+  /// The selectors' values, through the masks.
+  private func shown(_ row: RowValues) throws(QueryFailure) -> Cells {
     do throws(CQLFailure) {
-      for selector in request.select.selectors { values.append(try selector.evaluate(row, request.context)) }
+      return request.isMasked ? try selected(try request.select.masked(row)) : try selected(row)
     } catch { throw QueryFailure(error) }
-    write(values)
   }
 
-  private mutating func write(_ values: [[UInt8]?]) {
+  private func selected(_ row: RowValues) throws(CQLFailure) -> Cells {
+    try request.select.selectors.map { (selector) throws(CQLFailure) in try selector.evaluate(row, request.context) }
+  }
+
+  private mutating func write(_ values: Cells) {
     if request.select.isJSON {
-      append(request.select.json(values))
+      let start = rows.cells.count
+      rows.cells.int32(0)
+      request.select.writeJSON(values, to: &rows.cells)
+      rows.cells.setInt32(Int32(clamping: rows.cells.count - start - 4), at: start)
     } else {
-      for value in values { append(value) }
+      for value in values { rows.cells.value(value) }
     }
     rows.rowCount += 1
   }
 
-  private mutating func append(_ value: [UInt8]?) {
-    guard let value else { return rows.cells.int32(-1) }
-    rows.cells.int32(Int32(clamping: value.count))
-    rows.cells.append(value)
-  }
-
   // MARK: - Folding
+
+  private mutating func aggregate(_ row: RowValues) throws(QueryFailure) {
+    do throws(CQLFailure) {
+      if groupKey == nil {
+        groupKey = try request.select.groupBy.map { (key) throws(CQLFailure) in try key.span(row, request.context) }
+        groupSortKey = sortKey(row)
+      }
+      if request.isMasked {
+        try aggregation?.add(try request.select.masked(row), request.context)
+      } else {
+        try aggregation?.add(row, request.context)
+      }
+    } catch { throw QueryFailure(error) }
+  }
 
   /// Whether a row is folded into the group that is open; of the same partition.
   func isOfOpenGroup(_ row: RowValues) throws(QueryFailure) -> Bool {
-    guard let group else { return false }
+    guard let groupKey else { return false }
     do throws(CQLFailure) {
-      for key in request.select.groupBy
-      where try key.evaluate(group, request.context) != key.evaluate(row, request.context) {
+      for (key, value) in zip(request.select.groupBy, groupKey) where try key.span(row, request.context) != value {
         return false
       }
     } catch { throw QueryFailure(error) }
@@ -128,7 +137,7 @@ struct RowOutput {
   /// Makes a row of the group that is open.
   /// - Returns: whether there was one.
   mutating func endGroup() throws(QueryFailure) -> Bool {
-    guard group != nil else { return false }
+    guard groupKey != nil else { return false }
     try writeFolded()
     return true
   }
@@ -137,16 +146,19 @@ struct RowOutput {
     guard let finished = aggregation else { return }
     let values: [[UInt8]?]
     do throws(CQLFailure) { values = try finished.finish(request.context) } catch { throw QueryFailure(error) }
-    if let group, !request.select.mergeOrder.isEmpty { wait(group, values) } else { write(values) }
+    if groupKey != nil, !groupSortKey.isEmpty { wait(values, sortKey: groupSortKey) } else { write(values) }
     aggregation = Aggregation(request.select)
-    group = nil
+    groupKey = nil
   }
 
   // MARK: - Sorting
 
-  private func precedes(_ a: RowValues, _ b: RowValues) -> Bool {
-    for order in request.select.mergeOrder {
-      let (x, y) = (a.values[order.slot], b.values[order.slot])
+  private func sortKey(_ row: RowValues) -> Cells { request.select.mergeOrder.map { row[$0.slot].map(Array.init) } }
+
+  private func precedes(_ a: Cells, _ b: Cells) -> Bool {
+    for (index, order) in request.select.mergeOrder.enumerated() {
+      let x = a[index]
+      let y = b[index]
       guard let x, let y else {
         if x == nil, y == nil { continue }
         // Statics alone have no clustering: they stand before all rows, read backwards behind them.

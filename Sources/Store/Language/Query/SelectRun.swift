@@ -57,11 +57,18 @@ final class SelectRun {
   /// Statics of a partition that was cut off before a live row was met.
   private var alone: Alone?
 
-  private struct Alone {
-    var key: PartitionKey
-    var values: RowValues
+  /// A class, since it is large and rare.
+  private final class Alone {
+    let key: PartitionKey
+    let values: RowValues
     /// The cursor in front of the partition.
-    var start: ReadCursor?
+    let start: ReadCursor?
+
+    init(key: PartitionKey, values: RowValues, start: ReadCursor?) {
+      self.key = key
+      self.values = values
+      self.start = start
+    }
   }
 
   private let perPartitionLimit: Int
@@ -264,8 +271,9 @@ final class SelectRun {
     do {
       let end = response.hasMore ? response.end(isReversed: request.plan.isReversed) : nil
       let before = cursor
+      var values = RowValues()
       for partition in response.partitions {
-        let isWhole = try consume(partition, isCut: end?.key == partition.key && end?.clustering != nil)
+        let isWhole = try consume(partition, isCut: end?.key == partition.key && end?.clustering != nil, &values)
         if isDone || !isWhole { return }
         if cursor?.key != partition.key { cursor = ReadCursor(key: partition.key, clustering: nil) }
       }
@@ -309,35 +317,36 @@ final class SelectRun {
   /// - Parameter isCut: more of the partition follows.
   /// - Returns: false where replicas counted rows that nobody sees, and so may have left out others: what is behind the
   ///   cursor is to be read anew.
-  private func consume(_ partition: Partition, isCut: Bool) throws -> Bool {
+  private func consume(_ partition: Partition, isCut: Bool, _ values: inout RowValues) throws -> Bool {
     let layout = request.layout
-    let shared = try layout.shared(partition)
+    try layout.begin(partition, in: &values)
     let now = request.context.nowInSeconds
-    if let alone, alone.key != partition.key {
+    if let key = alone?.key, key != partition.key {
       try showAlone()
       if isDone { return true }
     }
     try count(partition.key)
     if isDone { return true }
-    if !partition.entries.isEmpty, partition.entries[0].kind != .row { try countDeletions(of: partition, shared) }
+    if !partition.entries.isEmpty, partition.entries[0].kind != .row {
+      try countDeletions(of: partition, values.statics)
+    }
     let knewHiddenRows = hasHiddenRows
     let start = cursor
     let entries = request.plan.isReversed ? partition.entries.reversed() : partition.entries
-    let copied = try addPlain(entries, of: partition.key, shared)
-    if isDone { return true }
-    /// Whether the cursor stands in the partition.
-    var isWithin = copied > 0
-    for entry in entries[copied...] where entry.kind == .row {
-      let row = try layout.row(entry)
-      if row.isLive(nowInSeconds: now) {
+    output.expect(entries, maxRows: min(partitionLeft, limitLeft, pageLeft))
+    /// Whether the cursor is in the partition.
+    var isWithin = false
+    for entry in entries where entry.kind == .row {
+      try layout.read(entry, into: &values.row)
+      if values.row.isLive(nowInSeconds: now) {
         liveRows += 1
-        try countDeadCells(of: row)
+        try countDeadCells(of: values.row)
         if !hasLiveRow {
           hasLiveRow = true
           alone = nil
         }
         if partitionLeft > 0 {
-          let values = try layout.values(shared, clustering: entry.clustering, row, nowInSeconds: now)
+          try layout.locate(&values, clustering: entry.clustering, nowInSeconds: now)
           try add(values)
           if isDone { return true }
         }
@@ -353,29 +362,13 @@ final class SelectRun {
       }
     }
     let isWhole = knewHiddenRows || !hasHiddenRows || perPartitionLimit == .max
-    if !hasLiveRow, showsStaticsAlone, shared.statics?.isLive(nowInSeconds: now) ?? false {
-      let values = try layout.values(shared, clustering: nil, nil, nowInSeconds: now)
+    if !hasLiveRow, showsStaticsAlone, values.statics.isLive(nowInSeconds: now) {
+      values.row = Row()
+      try layout.locate(&values, clustering: nil, nowInSeconds: now)
       alone = Alone(key: partition.key, values: values, start: alone?.key == partition.key ? alone?.start : start)
       if !isCut, isWhole { try showAlone() }
     }
     return isWhole
-  }
-
-  /// Shows the first entries, as far as they are plain rows and the limits allow.
-  /// - Returns: how many.
-  private func addPlain(_ entries: [Entry], of key: PartitionKey, _ shared: RowLayout.Shared) throws -> Int {
-    let maxRows = min(partitionLeft, limitLeft, pageLeft)
-    let written = try output.addPlain(entries, shared, maxRows: maxRows, maxBytes: Self.maxPageBytes)
-    guard let written, written.rows > 0 else { return 0 }
-    let count = written.rows
-    try countTombstones(written.deadCells)
-    liveRows += count
-    hasLiveRow = true
-    hasNewRows = true
-    alone = nil
-    cursor = ReadCursor(key: key, clustering: entries[count - 1].clustering)
-    try countShown(count)
-    return count
   }
 
   /// Shows statics of whose partition no row is left. If the page has no room for them, the next one begins with the
@@ -420,11 +413,11 @@ final class SelectRun {
     try countShown()
   }
 
-  /// Counts rows of the result.
-  private func countShown(_ count: Int = 1) throws(QueryFailure) {
-    if partitionLeft != .max { partitionLeft -= count }
-    if limitLeft != .max { limitLeft -= count }
-    if pageLeft != .max { pageLeft -= count }
+  /// Counts a row of the result.
+  private func countShown() throws(QueryFailure) {
+    if partitionLeft != .max { partitionLeft -= 1 }
+    if limitLeft != .max { limitLeft -= 1 }
+    if pageLeft != .max { pageLeft -= 1 }
     if limitLeft == 0 { return finish(hasMore: false) }
     guard output.byteCount > Self.maxPageBytes else { return }
     if output.byteCount > Self.maxResultBytes {
@@ -439,7 +432,7 @@ final class SelectRun {
 
   /// Counts what precedes a partition's rows. An answer that continues a partition repeats its deletion and static row,
   /// and has the rest of a range deletion that the last answer cut.
-  private func countDeletions(of partition: Partition, _ shared: RowLayout.Shared) throws(QueryFailure) {
+  private func countDeletions(of partition: Partition, _ statics: Row) throws(QueryFailure) {
     let isContinued = answerCount > 1 && cursor?.key == partition.key
     let head = partition.entries.prefix { $0.kind != .row }
     var ranges = head.filter { $0.kind == .rangeDeletion }.map { try? $0.rangeDeletion().deletion }
@@ -449,12 +442,12 @@ final class SelectRun {
     try countTombstones(ranges.count - (isRest ? 1 : 0))
     guard !isContinued else { return }
     try countTombstones(head.count { $0.kind == .partitionDeletion })
-    if let statics = shared.statics { try countDeadCells(of: statics) }
+    try countDeadCells(of: statics)
   }
 
   private func countDeadCells(of row: Row) throws(QueryFailure) {
     let now = request.context.nowInSeconds
-    try countTombstones(row.cells.count { !$0.isLive(nowInSeconds: now) })
+    try countTombstones(row.spans.count { !$0.isLive(nowInSeconds: now) })
   }
 
   private func countTombstones(_ count: Int) throws(QueryFailure) {

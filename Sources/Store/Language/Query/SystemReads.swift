@@ -77,10 +77,10 @@ extension SystemView {
       switch row.values[column.name] {
       case nil: continue
       case .bytes(let bytes)?:
-        stored.cells.append(Cell(column: column.id, timestampMicroseconds: 0, value: bytes))
+        stored.append(Cell(column: column.id, timestampMicroseconds: 0, value: bytes))
       case .texts(let texts)?:
         for text in texts {
-          stored.cells.append(Cell(column: column.id, path: Array(text.utf8), timestampMicroseconds: 0, value: []))
+          stored.append(Cell(column: column.id, path: Array(text.utf8), timestampMicroseconds: 0, value: []))
         }
       }
     }

@@ -207,7 +207,7 @@ private struct TraceRow {
   }
 
   private mutating func append(_ column: Column, path: [UInt8]?, _ value: [UInt8]) {
-    row.cells.append(
+    row.append(
       Cell(
         column: column.id, path: path, timestampMicroseconds: times.timestampMicroseconds,
         ttlSeconds: Self.timeToLiveSeconds,

@@ -29,7 +29,7 @@ struct BigDecimal {
   }
 
   /// A scale as int, then a varint. Bytes that are too short are zero.
-  init(serialized bytes: [UInt8]) {
+  init(serialized bytes: some Collection<UInt8>) {
     scale = Int32(truncatingIfNeeded: Values.integer(bytes.prefix(4)) ?? 0)
     unscaled = BigInteger(twosComplement: bytes.dropFirst(4))
   }
@@ -45,7 +45,7 @@ struct BigDecimal {
     if scale == 0 { return sign + all }
     if scale > 0, exponent >= -6 {
       let split = digits.count - Int(scale)
-      if split > 0 { return sign + all.prefix(split) + "." + all.dropFirst(split) }
+      if split > 0 { return sign + String(decoding: digits[..<split] + [0x2E] + digits[split...], as: UTF8.self) }
       return sign + "0." + String(repeating: "0", count: -split) + all
     }
     let fraction = digits.count > 1 ? "." + all.dropFirst() : ""

@@ -1,25 +1,29 @@
 // What a row is made of. Times of a deletion or an expiry are seconds since 1970; timestamps that order writes are
 // microseconds, as drivers send them.
 
-import Base
+/// A cell whose path and value are ranges of its row's bytes.
+public typealias CellSpan = RowCell<Range<Int>>
+/// A cell with bytes of its own, on its way into or out of a row.
+public typealias Cell = RowCell<[UInt8]>
 
 /// One column's (or one collection element's) value at a timestamp, or the mark that it was deleted.
-public struct Cell: Equatable, Sendable {
+public struct RowCell<Bytes: Equatable & Sendable>: Equatable, Sendable {
   /// The column's storage id (`Column.id`).
   public var column: UInt16
   /// Which element of a multi-cell collection: a set's element, a map's key, a list's timeuuid; nil otherwise.
-  public var path: [UInt8]?
+  public var path: Bytes?
   public var timestampMicroseconds: Int64
   /// Seconds to live as asked for; 0 is for ever.
   public var ttlSeconds: Int32
   /// When an expiring cell expires, or when a tombstone was made; 0 for a live cell.
   public var localDeletionSeconds: Int64
   /// Nil is a tombstone.
-  public var value: [UInt8]?
+  public var value: Bytes?
 
+  @inlinable
   public init(
-    column: UInt16, path: [UInt8]? = nil, timestampMicroseconds: Int64, ttlSeconds: Int32 = 0,
-    localDeletionSeconds: Int64 = 0, value: [UInt8]?
+    column: UInt16, path: Bytes? = nil, timestampMicroseconds: Int64, ttlSeconds: Int32 = 0,
+    localDeletionSeconds: Int64 = 0, value: Bytes?
   ) {
     self.column = column
     self.path = path
@@ -29,12 +33,19 @@ public struct Cell: Equatable, Sendable {
     self.value = value
   }
 
-  public var isTombstone: Bool { value == nil }
-  public var isExpiring: Bool { ttlSeconds > 0 && value != nil }
+  @inlinable public var isTombstone: Bool { value == nil }
+  @inlinable public var isExpiring: Bool { ttlSeconds > 0 && value != nil }
 
+  @inlinable
   public func isLive(nowInSeconds: Int64) -> Bool {
     countStep()
     return value != nil && (ttlSeconds == 0 || nowInSeconds < localDeletionSeconds)
+  }
+
+  func mapBytes<Other>(_ transform: (Bytes) -> Other) -> RowCell<Other> {
+    RowCell<Other>(
+      column: column, path: path.map(transform), timestampMicroseconds: timestampMicroseconds, ttlSeconds: ttlSeconds,
+      localDeletionSeconds: localDeletionSeconds, value: value.map(transform))
   }
 }
 
@@ -80,33 +91,5 @@ public struct CollectionDeletion: Equatable, Sendable {
   public init(column: UInt16, deletion: Deletion) {
     self.column = column
     self.deletion = deletion
-  }
-}
-
-/// One row, or one mutation's share of it; its clustering stands beside it (`Entry.clustering`).
-public struct Row: Equatable, Sendable {
-  public var liveness: Liveness?
-  public var deletion: Deletion?
-  /// By column, each once.
-  public var collectionDeletions: [CollectionDeletion]
-  /// By column, then path; each once.
-  public var cells: [Cell]
-
-  public init(
-    liveness: Liveness? = nil, deletion: Deletion? = nil, collectionDeletions: [CollectionDeletion] = [],
-    cells: [Cell] = []
-  ) {
-    self.liveness = liveness
-    self.deletion = deletion
-    self.collectionDeletions = collectionDeletions
-    self.cells = cells
-  }
-
-  public var isEmpty: Bool { liveness == nil && deletion == nil && collectionDeletions.isEmpty && cells.isEmpty }
-
-  /// Whether a reader sees the row.
-  public func isLive(nowInSeconds: Int64) -> Bool {
-    if let liveness, liveness.isLive(nowInSeconds: nowInSeconds) { return true }
-    return cells.contains { $0.isLive(nowInSeconds: nowInSeconds) }
   }
 }

@@ -13,7 +13,7 @@ public enum ClusteringCodec {
   /// Behind everything that starts with the bytes before it.
   public static let afterPrefix: UInt8 = 0xFF
   private static let emptyMarker: UInt8 = 0x30
-  static let valueMarker: UInt8 = 0x40
+  private static let valueMarker: UInt8 = 0x40
 
   /// Whether values of the type can be clustering columns here.
   public static func isSupported(_ type: CQLType) -> Bool {
@@ -30,6 +30,7 @@ public enum ClusteringCodec {
     _ value: [UInt8], type: CQLType, isDescending: Bool, to bytes: inout [UInt8]
   ) throws(DecodeError) {
     let start = bytes.count
+    if start == 0 { bytes.reserveCapacity(value.count + 4) }
     if value.isEmpty, type.fixedLengthBytes != nil || !type.isBytewise {
       bytes.append(emptyMarker)
     } else {
@@ -108,6 +109,20 @@ public enum ClusteringCodec {
     }
     guard at == bytes.count else { throw .badLength(bytes.count - at) }
     return values
+  }
+
+  /// Appends the component that begins at `at` in native-protocol form, and moves behind it.
+  public static func decode(
+    _ bytes: [UInt8], _ at: inout Int, type: CQLType, isDescending: Bool, to writer: inout ByteWriter
+  ) throws(DecodeError) {
+    let mask: UInt8 = isDescending ? 0xFF : 0
+    switch type {
+    case .bigint, .timestamp, .time:
+      guard at + 9 <= bytes.count, bytes[at] ^ mask == valueMarker else { fallthrough }
+      writer.uint64((at + 1..<at + 9).reduce(0) { $0 << 8 | UInt64(bytes[$1] ^ mask) } ^ (1 << 63))
+      at += 9
+    default: writer.append(try decodeComponent(bytes, &at, type: type, mask: mask))
+    }
   }
 
   /// - Throws: where the bytes are no whole clustering of these columns.

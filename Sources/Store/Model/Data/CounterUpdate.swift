@@ -29,7 +29,7 @@ public struct CounterUpdate: Equatable, Sendable {
     var clustering: [UInt8]
     var column: UInt16
 
-    init(_ entry: Entry, _ cell: Cell) {
+    init(_ entry: Entry, _ cell: CellSpan) {
       kind = entry.kind
       clustering = entry.clustering
       column = cell.column
@@ -41,8 +41,9 @@ public struct CounterUpdate: Equatable, Sendable {
   public func applied(to current: ReadResponse, timestampMicroseconds now: Int64) throws(DecodeError) -> Partition {
     var sums: [Place: Int64] = [:]
     for entry in current.partitions.flatMap(\.entries) + mutation.partition.entries where entry.isRow {
-      for cell in try entry.row().cells {
-        sums[Place(entry, cell), default: 0] &+= cell.value.flatMap(Values.bigint) ?? 0
+      let row = try entry.row()
+      for cell in row.spans {
+        sums[Place(entry, cell), default: 0] &+= cell.value.flatMap { Values.integer(row.bytes[$0]) } ?? 0
       }
     }
     var written = Partition(key: mutation.partition.key, entries: [])
@@ -51,9 +52,9 @@ public struct CounterUpdate: Equatable, Sendable {
       case .row, .staticRow:
         var row = try entry.row()
         row.deletion?.timestampMicroseconds = now
-        for (index, cell) in row.cells.enumerated() {
-          row.cells[index].timestampMicroseconds = now
-          if !cell.isTombstone { row.cells[index].value = Values.bigint(sums[Place(entry, cell)] ?? 0) }
+        for (index, cell) in row.spans.enumerated() {
+          row.spans[index].timestampMicroseconds = now
+          if !cell.isTombstone { row.spans[index].value = row.store(Values.bigint(sums[Place(entry, cell)] ?? 0)) }
         }
         written.entries.append(Entry(kind: entry.kind, clustering: entry.clustering, value: EntryCodec.encode(row)))
       case .partitionDeletion:

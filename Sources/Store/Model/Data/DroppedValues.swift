@@ -4,7 +4,7 @@ import Base
 
 extension Row {
   public mutating func removeValues(of dropped: [DroppedColumn]) {
-    cells.removeAll { cell in
+    spans.removeAll { cell in
       dropped.contains { $0.column.id == cell.column && cell.timestampMicroseconds <= $0.timestampMicroseconds }
     }
   }

@@ -52,11 +52,13 @@ public enum EntryCodec {
 
   // MARK: Rows
 
-  public static func encode(_ row: Row, to writer: inout ByteWriter) {
-    let base = row.liveness?.timestampMicroseconds ?? row.cells.first?.timestampMicroseconds ?? 0
+  public static func encode(_ row: Row) -> [UInt8] {
+    var writer = ByteWriter(reserving: row.estimatedEncodedBytes)
+    let base = row.liveness?.timestampMicroseconds ?? row.spans.first?.timestampMicroseconds ?? 0
     encodeHead(of: row, base: base, to: &writer)
-    writer.count(row.cells.count)
-    for cell in row.cells { encode(cell, base: base, to: &writer) }
+    writer.count(row.spans.count)
+    for cell in row.spans { encode(cell, in: row.bytes, base: base, to: &writer) }
+    return writer.take()
   }
 
   @inline(__always)
@@ -82,13 +84,7 @@ public enum EntryCodec {
     }
   }
 
-  public static func encode(_ row: Row) -> [UInt8] {
-    var writer = ByteWriter(reserving: 32 + row.cells.reduce(0) { $0 + 8 + ($1.value?.count ?? 0) })
-    encode(row, to: &writer)
-    return writer.take()
-  }
-
-  static func encode(_ cell: Cell, base: Int64, to writer: inout ByteWriter) {
+  static func encode(_ cell: CellSpan, in bytes: [UInt8], base: Int64, to writer: inout ByteWriter) {
     var flags: UInt8 = 0
     if cell.isTombstone { flags |= CellFlag.tombstone }
     if cell.isExpiring { flags |= CellFlag.expiring }
@@ -99,136 +95,41 @@ public enum EntryCodec {
     if cell.timestampMicroseconds != base { writer.signedVarint(cell.timestampMicroseconds &- base) }
     if cell.isExpiring { writer.varint(UInt64(cell.ttlSeconds)) }
     if cell.isTombstone || cell.isExpiring { writer.signedVarint(cell.localDeletionSeconds) }
-    if let path = cell.path { writer.lengthPrefixed(path) }
-    if let value = cell.value { writer.lengthPrefixed(value) }
+    if let path = cell.path {
+      writer.count(path.count)
+      writer.append(bytes, path)
+    }
+    if let value = cell.value {
+      writer.count(value.count)
+      writer.append(bytes, value)
+    }
   }
 
   public static func decodeRow(_ bytes: [UInt8]) throws(DecodeError) -> Row {
-    try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      let row = try decodeRow(from: &reader)
-      try reader.expectEnd()
-      return row
-    }
+    var row = Row()
+    try decode(bytes, into: &row)
+    return row
+  }
+
+  /// Reuses the row's memory.
+  public static func decode(_ bytes: [UInt8], into row: inout Row) throws(DecodeError) {
+    if !row.spans.isEmpty { row.spans.removeAll(keepingCapacity: true) }
+    row.bytes = bytes
+    var cells = try unsafe CellReader(bytes.span.bytes)
+    row.liveness = cells.liveness
+    row.deletion = cells.deletion
+    if !row.collectionDeletions.isEmpty { row.collectionDeletions = [] }
+    try cells.forEachCollectionDeletion { row.collectionDeletions.append($0) }
+    if row.spans.capacity < cells.expectedCount { row.spans.reserveCapacity(cells.expectedCount) }
+    while let cell = try cells.next() { row.spans.append(cell) }
   }
 
   /// - Throws: where `decodeRow` would, or where a value is none of its column's type.
   static func checkRow(_ bytes: [UInt8], _ table: Table) throws(DecodeError) {
-    try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      let (_, base) = try decodeHead(from: &reader)
-      for _ in 0..<(try reader.count(max: maxCells)) {
-        let (cell, flags) = try decodeCellHead(base: base, from: &reader)
-        if flags & CellFlag.path != 0 { try reader.skip(try reader.count(max: maxValueBytes)) }
-        if flags & CellFlag.tombstone != 0 { continue }
-        let value = try reader.slice(try reader.count(max: maxValueBytes))
-        try table.cellType(cell.column)?.check(value)
-      }
-      try reader.expectEnd()
+    var cells = try unsafe CellReader(bytes.span.bytes)
+    while let cell = try cells.next() {
+      if let value = cell.value { try table.cellType(cell.column)?.check(bytes[value]) }
     }
-  }
-
-  public static func decodeRow(from reader: inout ByteReader) throws(DecodeError) -> Row {
-    var (row, base) = try decodeHead(from: &reader)
-    let count = try reader.count(max: maxCells)
-    // Three bytes are the least a cell takes, so a lying count reserves no memory.
-    row.cells.reserveCapacity(min(count, reader.remaining / 3))
-    for _ in 0..<count { row.cells.append(try decodeCell(base: base, from: &reader)) }
-    return row
-  }
-
-  /// A row without its cells, and what their timestamps are counted from.
-  @inline(__always)
-  private static func decodeHead(from reader: inout ByteReader) throws(DecodeError) -> (row: Row, base: Int64) {
-    let flags = try reader.uint8()
-    guard flags & ~RowFlag.known == 0 else { throw .badValue("row flags") }
-    let base = try reader.int64()
-    var row = Row()
-    if flags & RowFlag.liveness != 0 {
-      row.liveness = Liveness(timestampMicroseconds: base)
-      if flags & RowFlag.expiringLiveness != 0 {
-        row.liveness?.ttlSeconds = try ttl(from: &reader)
-        row.liveness?.expirySeconds = try reader.signedVarint()
-      }
-    } else if flags & RowFlag.expiringLiveness != 0 {
-      throw .badValue("row flags")
-    }
-    if flags & RowFlag.deletion != 0 { row.deletion = try decodeDeletion(from: &reader) }
-    if flags & RowFlag.collectionDeletions != 0 {
-      for _ in 0..<(try reader.count(max: maxCells)) {
-        let column = try columnID(from: &reader)
-        row.collectionDeletions.append(
-          CollectionDeletion(column: column, deletion: try decodeDeletion(from: &reader)))
-      }
-    }
-    return (row, base)
-  }
-
-  private static func ttl(from reader: inout ByteReader) throws(DecodeError) -> Int32 {
-    guard let value = Int32(exactly: try reader.varint()), value > 0 else { throw .badValue("time to live") }
-    return value
-  }
-
-  private static func columnID(from reader: inout ByteReader) throws(DecodeError) -> UInt16 {
-    guard let value = UInt16(exactly: try reader.varint()) else { throw .badValue("column id") }
-    return value
-  }
-
-  private static func decodeCell(base: Int64, from reader: inout ByteReader) throws(DecodeError) -> Cell {
-    var (cell, flags) = try decodeCellHead(base: base, from: &reader)
-    if flags & CellFlag.path != 0 { cell.path = try reader.lengthPrefixed(max: maxValueBytes) }
-    if flags & CellFlag.tombstone == 0 { cell.value = try reader.lengthPrefixed(max: maxValueBytes) }
-    return cell
-  }
-
-  /// A cell without its path and value, and its flags, which say whether they follow.
-  @inline(__always)
-  private static func decodeCellHead(
-    base: Int64, from reader: inout ByteReader
-  ) throws(DecodeError) -> (cell: Cell, flags: UInt8) {
-    let column = try columnID(from: &reader)
-    let flags = try reader.uint8()
-    guard flags & ~CellFlag.known == 0 else { throw .badValue("cell flags") }
-    let isTombstone = flags & CellFlag.tombstone != 0
-    let isExpiring = flags & CellFlag.expiring != 0
-    guard !(isTombstone && isExpiring) else { throw .badValue("cell flags") }
-    var cell = Cell(column: column, timestampMicroseconds: base, value: nil)
-    if flags & CellFlag.baseTimestamp == 0 { cell.timestampMicroseconds = base &+ (try reader.signedVarint()) }
-    if isExpiring { cell.ttlSeconds = try ttl(from: &reader) }
-    if isExpiring || isTombstone { cell.localDeletionSeconds = try reader.signedVarint() }
-    return (cell, flags)
-  }
-
-  /// True where the bytes alone say that a reader sees the row: an INSERT without a time to live and nothing deleted.
-  /// False says nothing.
-  public static func isPlainlyLive(_ row: [UInt8]) -> Bool {
-    guard let flags = row.first else { return false }
-    return flags & RowFlag.liveness != 0 && flags & RowFlag.expiringLiveness == 0
-  }
-
-  /// Reads over a row without copying its cells. One that cannot be decoded has no times: its reader reports it.
-  public static func deletionTimes(_ bytes: [UInt8], overdueBefore: Int64 = 0) -> DeletionTimes {
-    let times = try? bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      let (head, base) = try decodeHead(from: &reader)
-      var times = DeletionTimes()
-      if let liveness = head.liveness, liveness.ttlSeconds > 0 {
-        times.earliest = liveness.expirySeconds
-        times.livenessExpiry = liveness.expirySeconds
-      }
-      if let deletion = head.deletion { times.earliest = min(times.earliest, deletion.localDeletionSeconds) }
-      for part in head.collectionDeletions { times.earliest = min(times.earliest, part.deletion.localDeletionSeconds) }
-      for _ in 0..<(try reader.count(max: maxCells)) {
-        let (cell, flags) = try decodeCellHead(base: base, from: &reader)
-        if flags & CellFlag.path != 0 { try reader.skip(try reader.count(max: maxValueBytes)) }
-        if flags & CellFlag.tombstone == 0 { try reader.skip(try reader.count(max: maxValueBytes)) }
-        guard flags & (CellFlag.tombstone | CellFlag.expiring) != 0 else { continue }
-        times.earliest = min(times.earliest, cell.localDeletionSeconds)
-        if cell.ttlSeconds > 0 { times.earliestValueExpiry = min(times.earliestValueExpiry, cell.localDeletionSeconds) }
-        guard flags & CellFlag.path != 0 else { continue }
-        times.mortalElements += 1
-        if cell.localDeletionSeconds < overdueBefore { times.overdueElements += 1 }
-      }
-      return times
-    }
-    return times ?? DeletionTimes()
   }
 
   // MARK: Deletions

@@ -20,7 +20,7 @@ public struct IndexCoverage: Sendable {
       switch column.kind {
       case .partitionKey: true
       case .clustering: !isStatic
-      case .static, .regular: row.cells.contains { $0.column == column.id && $0.isLive(nowInSeconds: nowInSeconds) }
+      case .static, .regular: row.spans.contains { $0.column == column.id && $0.isLive(nowInSeconds: nowInSeconds) }
       }
     }
   }

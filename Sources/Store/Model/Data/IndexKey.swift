@@ -84,9 +84,15 @@ public enum IndexKey {
 
   private static func takeEscaped(_ rest: inout ArraySlice<UInt8>) throws(DecodeError) -> [UInt8] {
     var bytes: [UInt8] = []
-    while let byte = rest.popFirst() {
-      if byte == 0, rest.popFirst() == 1 { return bytes }
-      bytes.append(byte)
+    bytes.reserveCapacity(rest.count)
+    var index = rest.startIndex
+    while index + 1 < rest.endIndex {
+      if rest[index] == 0, rest[index + 1] == 1 {
+        rest = rest[(index + 2)...]
+        return bytes
+      }
+      bytes.append(rest[index])
+      index += rest[index] == 0 ? 2 : 1
     }
     throw .truncated
   }

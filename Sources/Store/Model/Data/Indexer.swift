@@ -25,8 +25,8 @@ public final class Indexer: Sendable {
   private enum Source {
     case column(Column, Index.Target, TextAnalyzer?)
     case vector(Column)
-    /// The view, and the regular column of the table that is in the view's key.
-    case view(Table, Column?)
+    /// The view, and the table's columns that make its primary key.
+    case view(Table, key: [Column])
   }
 
   /// The term of every entry of a view.
@@ -62,7 +62,7 @@ public final class Indexer: Sendable {
     id = view.viewSource?.view.indexID ?? 0
     name = view.name
     similarity = nil
-    source = .view(view, table.regulars.first { view.column(named: $0.name)?.isKey == true })
+    source = .view(view, key: (view.partitionKey + view.clustering).compactMap { table.column(named: $0.name) })
   }
 
   public var isView: Bool { if case .view = source { true } else { false } }
@@ -85,8 +85,8 @@ public final class Indexer: Sendable {
   public func entries(of row: Row, _ key: PartitionKey, _ entry: Entry) -> [IndexEntry] {
     let clustering = entry.kind == .row ? entry.clustering : nil
     switch source {
-    case .view(let view, let keyColumn):
-      guard let clustering, let place = place(in: view, keyColumn, of: row, key, clustering) else { return [] }
+    case .view:
+      guard let clustering, let place = place(of: row, key, clustering) else { return [] }
       let position = IndexKey.position(place.key, place.clustering ?? [])
       return [IndexEntry(key: Self.viewTerm + position, value: IndexKey.position(key, clustering))]
     case .vector(let column):
@@ -107,7 +107,7 @@ public final class Indexer: Sendable {
     var found: [IndexEntry] = []
     for entry in partition.entries where entry.isRow {
       var row = try entry.row()
-      if liveAtSeconds > 0 { row.cells.removeAll { !$0.isLive(nowInSeconds: liveAtSeconds) } }
+      if liveAtSeconds > 0 { row.spans.removeAll { !$0.isLive(nowInSeconds: liveAtSeconds) } }
       found += entries(of: row, partition.key, entry)
     }
     return found
@@ -133,8 +133,9 @@ public final class Indexer: Sendable {
     let keyType = column.type.keyType ?? .blob
     let valueType = column.type.elementType ?? .blob
     let isSet = if case .set = column.type { true } else { false }
-    return row.cells.compactMap { cell in
-      guard cell.column == column.id, let path = cell.path, let value = cell.value else { return nil }
+    return row.spans.filter { $0.column == column.id }.compactMap { span in
+      let cell = span.mapBytes { Array(row.bytes[$0]) }
+      guard let path = cell.path, let value = cell.value else { return nil }
       if target == .entries { return IndexKey.term([(path, keyType), (value, valueType)]) }
       if target == .keys || isSet { return IndexKey.term(analyzer?(path) ?? path, keyType) }
       return IndexKey.term(analyzer?(value) ?? value, valueType)
@@ -144,8 +145,9 @@ public final class Indexer: Sendable {
   /// A key column has a value if anything in the row can make it live.
   /// - Parameter clustering: nil for the static row.
   private func value(of column: Column, in row: Row, _ key: PartitionKey, _ clustering: [UInt8]?) -> [UInt8]? {
-    guard column.isKey else { return row.cells.first { $0.column == column.id }?.value }
-    guard row.liveness != nil || row.cells.contains(where: { !$0.isTombstone }) else { return nil }
+    guard column.isKey else { return row.value(ofColumn: column.id) }
+    guard row.liveness != nil || row.spans.contains(where: { !$0.isTombstone }) else { return nil }
+    if column.kind == .partitionKey, table.partitionKey.count == 1 { return key.bytes }
     let values =
       column.kind == .partitionKey
       ? try? PartitionKeyCodec.decode(key.bytes, columns: table.partitionKey.count)
@@ -153,26 +155,21 @@ public final class Indexer: Sendable {
     return values?.dropFirst(column.position).first
   }
 
-  /// Nil if the row is not in the view.
-  private func place(
-    in view: Table, _ keyColumn: Column?, of row: Row, _ key: PartitionKey, _ clustering: [UInt8]
-  ) -> ReadCursor? {
-    if let keyColumn, value(of: keyColumn, in: row, key, clustering) == nil { return nil }
-    let values = keyValues(in: view, of: row, key, clustering)
+  /// Where a row of the table is in the view; nil if it is not in it.
+  public func place(of row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> ReadCursor? {
+    guard case .view(let view, let columns) = source else { return nil }
+    let values = columns.compactMap { value(of: $0, in: row, key, clustering) }
     return values.count == view.partitionKey.count + view.clustering.count ? ViewPlace.of(values, in: view) : nil
-  }
-
-  private func keyValues(in view: Table, of row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> [[UInt8]] {
-    (view.partitionKey + view.clustering).compactMap { column in
-      table.column(named: column.name).flatMap { value(of: $0, in: row, key, clustering) }
-    }
   }
 
   /// The row with a cell for each column of the table's key, as a view's readers need it.
   public func addingKeyCells(to row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> Row {
-    let cells = (table.partitionKey + table.clustering).map {
-      Cell(column: $0.id, timestampMicroseconds: 0, value: value(of: $0, in: row, key, clustering))
+    var result = row
+    for column in table.partitionKey + table.clustering {
+      let value = value(of: column, in: row, key, clustering)
+      result.append(Cell(column: column.id, timestampMicroseconds: 0, value: value))
     }
-    return Row(liveness: row.liveness, cells: (row.cells + cells).sorted { $0.column < $1.column })
+    result.normalize()
+    return result
   }
 }

@@ -5,33 +5,29 @@
 
 import Base
 
-extension Cell {
-  /// Which of two cells of one column and path stays.
-  public func reconciled(with other: Cell) -> Cell { Cell.wins(self, over: other) ? self : other }
-
-  /// Whether `a` stays where both are known.
-  static func wins(_ a: Cell, over b: Cell) -> Bool {
-    if a.timestampMicroseconds != b.timestampMicroseconds { return a.timestampMicroseconds > b.timestampMicroseconds }
-    let aIsMortal = a.isTombstone || a.isExpiring
-    let bIsMortal = b.isTombstone || b.isExpiring
-    if aIsMortal != bIsMortal { return aIsMortal }
-    if aIsMortal {
-      if a.isTombstone != b.isTombstone { return a.isTombstone }
-      if a.localDeletionSeconds != b.localDeletionSeconds { return a.localDeletionSeconds > b.localDeletionSeconds }
+extension CellSpan {
+  /// Whether it stays where both cells of one column and path are known.
+  fileprivate func wins(over b: CellSpan, in bytes: [UInt8]) -> Bool {
+    if timestampMicroseconds != b.timestampMicroseconds { return timestampMicroseconds > b.timestampMicroseconds }
+    let isMortal = isTombstone || isExpiring
+    if isMortal != (b.isTombstone || b.isExpiring) { return isMortal }
+    if isMortal {
+      if isTombstone != b.isTombstone { return isTombstone }
+      if localDeletionSeconds != b.localDeletionSeconds { return localDeletionSeconds > b.localDeletionSeconds }
     }
-    if let x = a.value, let y = b.value, x != y { return y.lexicographicallyPrecedes(x) }
-    return a.ttlSeconds >= b.ttlSeconds
+    if let x = value, let y = b.value {
+      let order = bytes.compare(x, y)
+      if order != 0 { return order > 0 }
+    }
+    return ttlSeconds >= b.ttlSeconds
   }
 
   /// The order of cells within a row.
-  static func precedes(_ a: Cell, _ b: Cell) -> Bool {
+  func precedes(_ other: CellSpan, in bytes: [UInt8]) -> Bool {
     countStep()
-    if a.column != b.column { return a.column < b.column }
-    switch (a.path, b.path) {
-    case (nil, nil), (_, nil): return false
-    case (nil, _): return true
-    case (let x?, let y?): return x.lexicographicallyPrecedes(y)
-    }
+    if column != other.column { return column < other.column }
+    guard let otherPath = other.path else { return false }
+    return path.map { bytes.compare($0, otherPath) < 0 } ?? true
   }
 }
 
@@ -67,8 +63,14 @@ extension Row {
       result.liveness = liveness ?? other.liveness
     }
     result.collectionDeletions = Row.merge(collectionDeletions, other.collectionDeletions)
-    result.cells = Row.merge(cells, other.cells)
+    let both = bytes + other.bytes
+    let offset = bytes.count
+    result.bytes = both
+    result.spans = mergeSorted(
+      spans, other.spans.map { $0.mapBytes { $0.shifted(by: offset) } }, precedes: { $0.precedes($1, in: both) },
+      combine: { $0.wins(over: $1, in: both) ? $0 : $1 })
     result.dropHidden()
+    result.compactIfSparse()
     return result
   }
 
@@ -83,22 +85,27 @@ extension Row {
     return rows.first ?? Row()
   }
 
+  /// The merge of a row's versions.
+  public static func merged(_ versions: ArraySlice<Entry>) throws(DecodeError) -> Row {
+    merged(try versions.map { (version) throws(DecodeError) in try version.row() })
+  }
+
   /// Brings cells and collection deletions into their order, merging what stands twice; statements may fill a row
   /// in any order.
   public mutating func normalize() {
-    var ordered = Row(
-      collectionDeletions: Row.ordered(collectionDeletions, precedes: { $0.column < $1.column }) { x, y in
-        CollectionDeletion(column: x.column, deletion: x.deletion.merged(with: y.deletion))
-      }, cells: Row.ordered(cells, precedes: Cell.precedes) { $0.reconciled(with: $1) })
-    ordered.dropHidden()
-    collectionDeletions = ordered.collectionDeletions
-    cells = ordered.cells
+    collectionDeletions = Row.ordered(
+      collectionDeletions, precedes: { $0.column < $1.column },
+      combine: { x, y in CollectionDeletion(column: x.column, deletion: x.deletion.merged(with: y.deletion)) })
+    let bytes = bytes
+    spans = Row.ordered(
+      spans, precedes: { $0.precedes($1, in: bytes) }, combine: { $0.wins(over: $1, in: bytes) ? $0 : $1 })
+    dropShadowedElements()
   }
 
   private static func ordered<Part>(
     _ parts: [Part], precedes: (Part, Part) -> Bool, combine: (Part, Part) -> Part
   ) -> [Part] {
-    if parts.count < 2 { return parts }
+    if parts.indices.dropFirst().allSatisfy({ precedes(parts[$0 - 1], parts[$0]) }) { return parts }
     var result: [Part] = []
     result.reserveCapacity(parts.count)
     for part in parts.sorted(by: precedes) {
@@ -117,7 +124,7 @@ extension Row {
     if let own = result.deletion, !own.supersedes(outer) { result.deletion = nil }
     if let liveness = result.liveness, outer.hides(liveness.timestampMicroseconds) { result.liveness = nil }
     result.collectionDeletions.removeAll { !$0.deletion.supersedes(outer) }
-    result.cells.removeAll { outer.hides($0.timestampMicroseconds) }
+    result.spans.removeAll { outer.hides($0.timestampMicroseconds) }
     return result
   }
 
@@ -125,10 +132,14 @@ extension Row {
     if let deletion {
       if let liveness, deletion.hides(liveness.timestampMicroseconds) { self.liveness = nil }
       collectionDeletions.removeAll { !$0.deletion.supersedes(deletion) }
-      cells.removeAll { deletion.hides($0.timestampMicroseconds) }
+      spans.removeAll { deletion.hides($0.timestampMicroseconds) }
     }
+    dropShadowedElements()
+  }
+
+  private mutating func dropShadowedElements() {
     for part in collectionDeletions {
-      cells.removeAll { $0.column == part.column && part.deletion.hides($0.timestampMicroseconds) }
+      spans.removeAll { $0.column == part.column && part.deletion.hides($0.timestampMicroseconds) }
     }
   }
 
@@ -138,12 +149,6 @@ extension Row {
     return mergeSorted(
       a, b, precedes: { $0.column < $1.column },
       combine: { x, y in CollectionDeletion(column: x.column, deletion: x.deletion.merged(with: y.deletion)) })
-  }
-
-  private static func merge(_ a: [Cell], _ b: [Cell]) -> [Cell] {
-    if a.isEmpty { return b }
-    if b.isEmpty { return a }
-    return mergeSorted(a, b, precedes: Cell.precedes) { $0.reconciled(with: $1) }
   }
 }
 

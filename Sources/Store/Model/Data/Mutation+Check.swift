@@ -25,7 +25,9 @@ extension Partition {
 extension PartitionKey {
   /// Under another token nobody would find it who asks for its key.
   fileprivate func check(_ table: Table) throws(DecodeError) {
-    try PartitionKeyCodec.check(bytes, table.partitionKey)
+    try PartitionKeyCodec.locateValues(in: bytes, columns: table.partitionKey.count) {
+      (position, value) throws(DecodeError) in try table.partitionKey[position].type.check(bytes[value])
+    }
     guard Murmur3.token(of: bytes) == token else { throw .badValue("token") }
   }
 }
@@ -57,24 +59,8 @@ extension CQLType {
     }
   }
 
-  /// The same as `validate`, for bytes that lie in others.
-  func check(_ value: RawSpan) throws(DecodeError) {
-    if value.isEmpty { return }
-    if let length = fixedLengthBytes {
-      guard value.byteCount == length else { throw .badLength(value.byteCount) }
-      // A byte tells the version of these.
-      if self != .timeuuid { return }
-    }
-    if self == .blob || self == .text && value.isASCII { return }
-    let bytes = value.copied()
-    guard (try? validate(bytes)) != nil else { throw .badValue("value of a column") }
-  }
-}
-
-extension RawSpan {
-  fileprivate var isASCII: Bool {
-    var all: UInt8 = 0
-    for offset in 0..<byteCount { all |= unsafe unsafeLoad(fromByteOffset: offset, as: UInt8.self) }
-    return all < 0x80
+  /// As `validate`, but a stored value of any type may be empty.
+  func check(_ value: ArraySlice<UInt8>) throws(DecodeError) {
+    guard value.isEmpty || (try? validate(value)) != nil else { throw .badValue("value of a column") }
   }
 }

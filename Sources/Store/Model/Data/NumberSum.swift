@@ -26,6 +26,8 @@ public struct NumberSum: Sendable {
 
   private let isDecimal: Bool
   private var total: BigInteger = 0
+  /// The addends of at most eight bytes that came at the present scale. They are not in `total` yet.
+  private var pending = 0
   private var scale: Int32 = 0
 
   public init(_ type: CQLType) {
@@ -33,11 +35,20 @@ public struct NumberSum: Sendable {
     isDecimal = type == .decimal
   }
 
-  public mutating func add(_ value: [UInt8]) throws(ValueError) {
-    var addend = BigInteger(twosComplement: isDecimal ? value.dropFirst(4) : value[...])
+  public mutating func add(_ value: ArraySlice<UInt8>) throws(ValueError) {
+    let digits = isDecimal ? value.dropFirst(4) : value
+    let own = isDecimal ? Int32(truncatingIfNeeded: Values.integer(value.prefix(4)) ?? 0) : 0
+    if own == scale, let small = Values.integer(digits),
+      case (let sum, false) = pending.addingReportingOverflow(Int(small))
+    {
+      pending = sum
+      return
+    }
+    total = total.plus(BigInteger(pending))
+    pending = 0
+    var addend = BigInteger(twosComplement: digits)
     guard addend.bitCount <= Self.maxBits else { throw ValueError("A number has too many digits to be added") }
     if isDecimal {
-      let own = BigDecimal(serialized: value).scale
       guard abs(Int64(own) - Int64(scale)) <= Int64(Self.maxScaleSpan) else {
         throw ValueError("Decimals whose scales differ by more than \(Self.maxScaleSpan) cannot be added")
       }
@@ -49,13 +60,13 @@ public struct NumberSum: Sendable {
     guard total.bitCount <= Self.maxTotalBits else { throw ValueError("The sum has too many digits") }
   }
 
-  public var sum: [UInt8] { bytes(total) }
+  public var sum: [UInt8] { bytes(total.plus(BigInteger(pending))) }
 
   /// The sum divided by `count`: a varint is cut towards zero, a decimal rounded half to even at the sum's scale.
   public func average(of count: Int64) -> [UInt8] {
-    guard count > 0, count <= UInt32.max else { return bytes(total) }
+    guard count > 0, count <= UInt32.max else { return sum }
     let divisor = BigInteger(Int(count))
-    let (whole, remainder) = total.divided(by: divisor)
+    let (whole, remainder) = total.plus(BigInteger(pending)).divided(by: divisor)
     var quotient = whole
     if isDecimal {
       let order = remainder.magnitude.times(2).compare(divisor)

@@ -50,8 +50,7 @@ extension Partition {
       if next == index + 1, outer == nil {
         entries.append(first)
       } else {
-        var row = try first.row()
-        for other in (index + 1)..<next { row = row.merged(with: try rows[other].row()) }
+        var row = try Row.merged(rows[index..<next])
         if let outer { row = row.hidden(by: outer) }
         if !row.isEmpty {
           entries.append(Entry(kind: first.kind, clustering: first.clustering, value: EntryCodec.encode(row)))

@@ -16,13 +16,17 @@ public enum PartitionKeyCodec {
     return writer.count <= Partition.maxKeyBytes ? writer.take() : nil
   }
 
-  /// - Throws: where the bytes are no key of these columns.
-  static func check(_ bytes: [UInt8], _ columns: [Column]) throws(DecodeError) {
+  /// Finds each column's value, in the order of the columns.
+  /// - Throws: where the bytes are no key of so many columns.
+  public static func locateValues(
+    in bytes: [UInt8], columns: Int, _ found: (_ position: Int, Range<Int>) throws(DecodeError) -> Void
+  ) throws(DecodeError) {
+    if columns == 1 { return try found(0, bytes.indices) }
     try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      if columns.count == 1 { return try columns[0].type.check(reader.rest()) }
-      for column in columns {
-        let length = try reader.uint16()
-        try column.type.check(try reader.slice(Int(length)))
+      for position in 0..<columns {
+        let length = Int(try reader.uint16())
+        try reader.skip(length)
+        try found(position, (reader.offset - length)..<reader.offset)
         guard try reader.uint8() == 0 else { throw .badValue("partition key") }
       }
       try reader.expectEnd()
@@ -31,16 +35,8 @@ public enum PartitionKeyCodec {
 
   /// The columns' values.
   public static func decode(_ bytes: [UInt8], columns: Int) throws(DecodeError) -> [[UInt8]] {
-    if columns == 1 { return [bytes] }
-    return try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      var values: [[UInt8]] = []
-      for _ in 0..<columns {
-        let length = try reader.uint16()
-        values.append(try reader.bytes(Int(length)))
-        guard try reader.uint8() == 0 else { throw .badValue("partition key") }
-      }
-      try reader.expectEnd()
-      return values
-    }
+    var values: [[UInt8]] = []
+    try locateValues(in: bytes, columns: columns) { values.append(Array(bytes[$1])) }
+    return values
   }
 }

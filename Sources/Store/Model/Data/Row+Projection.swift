@@ -8,7 +8,7 @@
 
 extension Row {
   /// Whether what the row shows depends on the clock.
-  public var expires: Bool { liveness.map { $0.ttlSeconds > 0 } ?? false || cells.contains(where: \.isExpiring) }
+  public var expires: Bool { liveness.map { $0.ttlSeconds > 0 } ?? false || spans.contains(where: \.isExpiring) }
 
   /// The row for who wants `columns`: storage ids in order.
   public func shortened(to columns: [UInt16], nowInSeconds: Int64) -> Row {
@@ -18,21 +18,22 @@ extension Row {
       return next < columns.count && columns[next] == column
     }
     var result = Row(liveness: liveness, deletion: deletion)
+    result.bytes = bytes
     result.collectionDeletions = collectionDeletions.filter { isWanted($0.column) }
     next = 0
     var witness: Int?
-    for (index, cell) in cells.enumerated() {
+    for (index, cell) in spans.enumerated() {
       if isWanted(cell.column) {
-        result.cells.append(cell)
+        result.spans.append(cell)
       } else if witness == nil, cell.isLive(nowInSeconds: nowInSeconds) {
         witness = index
       }
     }
     guard let witness, !result.isLive(nowInSeconds: nowInSeconds) else { return result }
-    var cell = cells[witness]
-    cell.value = []
-    let place = result.cells.firstIndex { Cell.precedes(cell, $0) } ?? result.cells.count
-    result.cells.insert(cell, at: place)
+    var cell = spans[witness]
+    cell.value = 0..<0
+    let place = result.spans.firstIndex { cell.precedes($0, in: bytes) } ?? result.spans.count
+    result.spans.insert(cell, at: place)
     return result
   }
 }

@@ -40,10 +40,10 @@ extension Row {
   public mutating func purge(_ limits: PurgeLimits) -> Int {
     // What a tombstone shadows must not outlive it.
     dropHidden()
-    var dropped = cells.count + collectionDeletions.count
-    cells.removeAll { ($0.isTombstone || $0.isExpiring) && $0.localDeletionSeconds < limits.purgeBefore }
+    var dropped = spans.count + collectionDeletions.count
+    spans.removeAll { ($0.isTombstone || $0.isExpiring) && $0.localDeletionSeconds < limits.purgeBefore }
     collectionDeletions.removeAll { limits.purges($0.deletion) }
-    dropped -= cells.count + collectionDeletions.count
+    dropped -= spans.count + collectionDeletions.count
     if let own = deletion, limits.purges(own) {
       deletion = nil
       dropped += 1
@@ -52,10 +52,10 @@ extension Row {
       liveness = nil
       dropped += 1
     }
-    for index in cells.indices where cells[index].isExpiring {
-      guard cells[index].localDeletionSeconds < limits.expiredBefore else { continue }
-      cells[index].value = nil
-      cells[index].ttlSeconds = 0
+    for index in spans.indices where spans[index].isExpiring {
+      guard spans[index].localDeletionSeconds < limits.expiredBefore else { continue }
+      spans[index].value = nil
+      spans[index].ttlSeconds = 0
     }
     return dropped
   }

@@ -129,7 +129,7 @@ public final class Table: Sendable {
   /// Takes out of a row what was written to columns before they were dropped.
   public func hideDropped(in row: inout Row) {
     if hiddenUntilMicroseconds.isEmpty { return }
-    row.cells.removeAll { cell in
+    row.spans.removeAll { cell in
       let id = Int(cell.column)
       return id < hiddenUntilMicroseconds.count && cell.timestampMicroseconds <= hiddenUntilMicroseconds[id]
     }

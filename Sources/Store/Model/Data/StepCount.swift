@@ -17,7 +17,7 @@
   }
 #endif
 
-@inline(__always)
+@usableFromInline @inline(__always)
 func countStep() {
   #if DEBUG
     StepCount.current?.steps.add(1, ordering: .relaxed)

@@ -23,10 +23,10 @@ public struct UniformRowWriter {
   }
 
   /// In the order of their columns.
-  public mutating func append(_ cell: Cell) {
+  public mutating func append(_ cell: CellSpan, in bytes: [UInt8]) {
     precondition(count < Self.maxCells, "too many cells")
     count += 1
-    EntryCodec.encode(cell, base: timestampMicroseconds, to: &writer)
+    EntryCodec.encode(cell, in: bytes, base: timestampMicroseconds, to: &writer)
   }
 
   /// Nil for an empty row.

@@ -34,11 +34,13 @@ public struct UserType: Hashable, Sendable {
   public static func path(of position: Int) -> [UInt8] { Values.smallint(Int16(position)) }
 
   /// The value that the live cells of a column make.
-  func value(of cells: [(key: [UInt8], value: [UInt8])]) -> [UInt8] {
+  func value(of cells: [ElementSpan], in bytes: [UInt8]) -> [UInt8] {
     var parts = [[UInt8]?](repeating: nil, count: fields.count)
-    for (path, value) in cells {
-      guard let position = Values.integer(path).map(Int.init), parts.indices.contains(position) else { continue }
-      parts[position] = value
+    for cell in cells {
+      guard let position = Values.integer(bytes[cell.key]).map(Int.init), parts.indices.contains(position) else {
+        continue
+      }
+      parts[position] = Array(bytes[cell.value])
     }
     return Values.tuple(parts)
   }

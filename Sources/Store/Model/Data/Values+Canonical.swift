@@ -19,8 +19,7 @@ extension CQLType {
 
   /// Checks bytes as `validate` does; answers them with sets and maps in their order and each element once.
   public func canonical(_ bytes: [UInt8]) throws(ValueError) -> [UInt8] {
-    try validate(bytes)
-    return try ordered(bytes)
+    try validate(bytes[...]) ? bytes : try ordered(bytes)
   }
 
   private func ordered(_ bytes: [UInt8]) throws(ValueError) -> [UInt8] {

@@ -4,6 +4,12 @@
 
 import Base
 
+/// Where an element of a collection is. The key and the value of a list's or a set's element are the same.
+public struct ElementSpan {
+  public var key: Range<Int>
+  public var value: Range<Int>
+}
+
 extension CQLType {
   /// The key's, element's or value's type of a collection, frozen or not: element for a list or set,
   /// value for a map; nil for another type.
@@ -22,6 +28,8 @@ extension CQLType {
     }
   }
 
+  public var isMap: Bool { if case .map = unfrozen { true } else { false } }
+
   public var collectionWord: String {
     switch unfrozen {
     case .list: "list"
@@ -30,36 +38,36 @@ extension CQLType {
     }
   }
 
-  /// The parts of a serialized list, set or map, in their order; a map's keys and values alternate.
-  public func collectionElements(of bytes: [UInt8]) throws(ValueError) -> [[UInt8]] {
-    let word = collectionWord
-    let parts: [[UInt8]]
-    do throws(DecodeError) {
-      parts = try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) -> [[UInt8]] in
-        let count = Int(try reader.int32())
-        let perElement = word == "map" ? 2 : 1
-        guard count >= 0 else { throw .badLength(count) }
-        var parts: [[UInt8]] = []
-        // Each part takes at least its length, so a lying count reserves no memory.
-        parts.reserveCapacity(min(count * perElement, reader.remaining / 4))
-        for _ in 0..<(count * perElement) {
-          let length = Int(try reader.int32())
-          guard length >= 0 else { throw .badValue("null element") }
-          parts.append(try reader.bytes(length))
-        }
-        guard reader.isAtEnd else { throw .badValue("end") }
-        return parts
-      }
-    } catch {
-      switch error {
-      case .badValue where error == .badValue("end"):
-        throw ValueError("Unexpected extraneous bytes after \(word) value")
-      case .badValue: throw ValueError("Null value read when not allowed")
-      case .badLength: throw ValueError("The data cannot be deserialized as a \(word)")
-      default: throw ValueError("Not enough bytes to read a \(word)")
-      }
+  /// The elements of a serialized list, set or map, in their order.
+  public func elementSpans(of bytes: ArraySlice<UInt8>) throws(ValueError) -> [ElementSpan] {
+    var offset = bytes.startIndex
+    func take(_ count: Int) throws(ValueError) -> Range<Int> {
+      guard count >= 0 else { throw ValueError("Null value read when not allowed") }
+      guard count <= bytes.endIndex - offset else { throw ValueError("Not enough bytes to read a \(collectionWord)") }
+      offset += count
+      return (offset - count)..<offset
     }
-    return parts
+    func length() throws(ValueError) -> Int { Int(try take(4).reduce(Int32(0)) { $0 << 8 | Int32(bytes[$1]) }) }
+    let count = try length()
+    guard count >= 0 else { throw ValueError("The data cannot be deserialized as a \(collectionWord)") }
+    let isMap = isMap
+    var elements: [ElementSpan] = []
+    // Each element takes at least its length, so a wrong count reserves little memory.
+    elements.reserveCapacity(min(count, bytes.count / 4))
+    for _ in 0..<count {
+      let key = try take(try length())
+      elements.append(ElementSpan(key: key, value: isMap ? try take(try length()) : key))
+    }
+    guard offset == bytes.endIndex else {
+      throw ValueError("Unexpected extraneous bytes after \(collectionWord) value")
+    }
+    return elements
+  }
+
+  /// Copies of the parts of a serialized list, set or map; a map's keys and values alternate.
+  public func collectionElements(of bytes: [UInt8]) throws(ValueError) -> [[UInt8]] {
+    let elements = try elementSpans(of: bytes[...])
+    return (isMap ? elements.flatMap { [$0.key, $0.value] } : elements.map(\.key)).map { Array(bytes[$0]) }
   }
 
   /// A tuple's parts or a user-defined type's fields, as many as its type has; those left out are null.
@@ -71,43 +79,40 @@ extension CQLType {
     default: preconditionFailure("\(self) is no tuple")
     }
     var parts: [[UInt8]?] = []
-    var offset = 0
-    for index in 0..<count { parts.append(try Self.tuplePart(index, of: bytes, &offset)) }
+    var rest = bytes[...]
+    for index in 0..<count { parts.append(try Self.tuplePart(index, of: &rest).map(Array.init)) }
     // Another node may already know of a new field.
-    if userType == nil { try Self.expectEnd(of: bytes, offset) }
+    if userType == nil { try Self.expectEnd(rest) }
     return parts
   }
 
   /// Whether a serialized collection has this element; of a map, this value.
-  public func collection(_ bytes: [UInt8], contains wanted: [UInt8]) -> Bool {
-    guard let element = elementType, let parts = try? collectionElements(of: bytes) else { return false }
-    let width = unfrozen.innerTypes.count
-    return stride(from: width - 1, to: parts.count, by: width).contains { element.compare(parts[$0], wanted) == 0 }
+  public func collection(_ bytes: ArraySlice<UInt8>, contains wanted: [UInt8]) -> Bool {
+    guard let type = elementType, let elements = try? elementSpans(of: bytes) else { return false }
+    return elements.contains { type.compare(bytes[$0.value], wanted[...]) == 0 }
   }
 
   /// The value that a serialized map has for a key; of a set, the element itself.
-  public func element(of bytes: [UInt8], key wanted: [UInt8]) -> [UInt8]? {
-    guard let key = keyType, let parts = try? collectionElements(of: bytes) else { return nil }
-    let width = unfrozen.innerTypes.count
-    let found = stride(from: 0, to: parts.count, by: width).first { key.compare(parts[$0], wanted) == 0 }
-    return found.map { parts[$0 + width - 1] }
+  public func element(of bytes: ArraySlice<UInt8>, key wanted: [UInt8]) -> [UInt8]? {
+    guard let type = keyType, let elements = try? elementSpans(of: bytes) else { return nil }
+    return elements.first { type.compare(bytes[$0.key], wanted[...]) == 0 }.map { Array(bytes[$0.value]) }
   }
 
-  /// The part that begins at `offset`, which moves behind it; nil where it is null or left out.
-  static func tuplePart(_ index: Int, of bytes: [UInt8], _ offset: inout Int) throws(ValueError) -> [UInt8]? {
-    guard offset < bytes.count else { return nil }
-    guard offset + 4 <= bytes.count, let length = Values.integer(bytes[offset..<offset + 4]) else {
+  /// Takes the next part; nil where it is null or left out.
+  static func tuplePart(_ index: Int, of rest: inout ArraySlice<UInt8>) throws(ValueError) -> ArraySlice<UInt8>? {
+    guard !rest.isEmpty else { return nil }
+    guard rest.count >= 4, let length = Values.integer(rest.prefix(4)).map(Int.init) else {
       throw ValueError("Not enough bytes to read size of \(index)th component")
     }
-    offset += 4
+    rest.removeFirst(4)
     guard length >= 0 else { return nil }
-    guard length <= bytes.count - offset else { throw ValueError("Not enough bytes to read \(index)th component") }
-    defer { offset += Int(length) }
-    return Array(bytes[offset..<offset + Int(length)])
+    guard length <= rest.count else { throw ValueError("Not enough bytes to read \(index)th component") }
+    defer { rest.removeFirst(length) }
+    return rest.prefix(length)
   }
 
-  static func expectEnd(of bytes: [UInt8], _ offset: Int) throws(ValueError) {
-    guard offset == bytes.count else { throw ValueError("Invalid remaining data after end of tuple value") }
+  static func expectEnd(_ rest: ArraySlice<UInt8>) throws(ValueError) {
+    guard rest.isEmpty else { throw ValueError("Invalid remaining data after end of tuple value") }
   }
 }
 
@@ -134,19 +139,13 @@ extension Values {
   private static func collection(count: Int, parts: [[UInt8]]) -> [UInt8] {
     var writer = ByteWriter(reserving: 4 + parts.reduce(0) { $0 + 4 + $1.count })
     writer.int32(Int32(clamping: count))
-    for part in parts {
-      writer.int32(Int32(clamping: part.count))
-      writer.append(part)
-    }
+    for part in parts { writer.value(part) }
     return writer.bytes
   }
 
   public static func tuple(_ parts: [[UInt8]?]) -> [UInt8] {
     var writer = ByteWriter()
-    for part in parts {
-      writer.int32(part.map { Int32(clamping: $0.count) } ?? -1)
-      if let part { writer.append(part) }
-    }
+    for part in parts { writer.value(part) }
     return writer.bytes
   }
 }
@@ -189,24 +188,52 @@ extension CQLType {
     return parts
   }
 
-  /// The serialized value of a multi-cell column out of its live cells; nil if there is none,
-  /// since an empty one is null.
-  public func collectionValue(of cells: some Sequence<Cell>, nowInSeconds: Int64) -> [UInt8]? {
-    var elements: [(key: [UInt8], value: [UInt8])] = []
+  /// Whether keys of this type are in order, each once.
+  func ascends(_ elements: [ElementSpan], in bytes: ArraySlice<UInt8>) -> Bool {
+    elements.indices.dropFirst().allSatisfy { compare(bytes[elements[$0 - 1].key], bytes[elements[$0].key]) < 0 }
+  }
+
+  /// Serializes a multi-cell column from its live cells, which are in a row's order.
+  /// - Returns: false if there is none, since an empty collection is null.
+  public func writeCollection(
+    of cells: ArraySlice<CellSpan>, in bytes: [UInt8], nowInSeconds: Int64, to writer: inout ByteWriter
+  ) -> Bool {
+    var elements: [ElementSpan] = []
+    elements.reserveCapacity(cells.count)
     for cell in cells where cell.isLive(nowInSeconds: nowInSeconds) {
-      guard let path = cell.path, let value = cell.value else { continue }
-      elements.append((path, value))
+      if let path = cell.path, let value = cell.value { elements.append(ElementSpan(key: path, value: value)) }
     }
-    guard !elements.isEmpty else { return nil }
-    switch unfrozen {
-    case .list:
-      // A list's paths sort as bytes.
-      elements.sort { $0.key.lexicographicallyPrecedes($1.key) }
-      return Values.collection(elements.map(\.value))
-    case .set: return Values.collection(sortedSet(elements.map(\.key)))
-    case .user(let type): return type.value(of: elements)
-    default: return Values.map(alternating: sortedMap(elements))
+    guard !elements.isEmpty else { return false }
+    if let userType {
+      writer.append(userType.value(of: elements, in: bytes))
+      return true
     }
+    let keyType = keyType
+    // Cells are ordered by their paths' bytes, which is the order of a list and of text.
+    if let keyType, !keyType.isBytewise, !keyType.ascends(elements, in: bytes[...]) {
+      elements = keyType.sortedByKey(elements, in: bytes)
+    }
+    let hasValues = keyType == nil || isMap
+    writer.reserve(elements.reduce(4) { $0 + 8 + $1.key.count + $1.value.count })
+    writer.int32(Int32(clamping: elements.count))
+    for element in elements {
+      if keyType != nil { writer.value(bytes, element.key) }
+      if hasValues { writer.value(bytes, element.value) }
+    }
+    return true
+  }
+
+  /// As `sortedMap`, for keys of this type.
+  private func sortedByKey(_ elements: [ElementSpan], in bytes: [UInt8]) -> [ElementSpan] {
+    var sorted: [ElementSpan] = []
+    for element in elements.sorted(by: { compare(bytes[$0.key], bytes[$1.key]) < 0 }) {
+      if let last = sorted.last, compare(bytes[last.key], bytes[element.key]) == 0 {
+        sorted[sorted.count - 1].value = element.value
+      } else {
+        sorted.append(element)
+      }
+    }
+    return sorted
   }
 }
 

@@ -5,21 +5,20 @@ import Base
 
 extension CQLType {
   /// Below 0, 0 or above 0. Bytes must be valid; an empty value comes before any other.
-  public func compare(_ a: [UInt8], _ b: [UInt8]) -> Int {
+  public func compare(_ a: [UInt8], _ b: [UInt8]) -> Int { compare(a[...], b[...]) }
+
+  public func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
     if a.isEmpty || b.isEmpty { return a.count - b.count }
     switch self {
     case .bigint, .counter, .int, .smallint, .tinyint, .time, .timestamp:
       return order(Values.integer(a) ?? 0, Values.integer(b) ?? 0)
-    case .boolean: return order(a[0] == 0 ? 0 : 1, b[0] == 0 ? 0 : 1)
-    case .float: return orderFloating(Double(Values.float(a) ?? 0), Double(Values.float(b) ?? 0))
-    case .double: return orderFloating(Values.double(a) ?? 0, Values.double(b) ?? 0)
+    case .boolean: return order(a.first == 0 ? 0 : 1, b.first == 0 ? 0 : 1)
+    case .float, .double: return orderFloating(double(of: a) ?? 0, double(of: b) ?? 0)
     case .varint: return BigInteger(twosComplement: a).compare(BigInteger(twosComplement: b))
     case .decimal: return BigDecimal(serialized: a).compare(BigDecimal(serialized: b))
-    case .uuid: return orderUUID(a, b)
-    case .timeuuid: return orderTimeUUID(a, b)
-    case .list(let element): return orderParts(a, b) { _ in element }
-    case .set(let element): return orderParts(a, b) { _ in element }
-    case .map(let key, let value): return orderParts(a, b) { $0.isMultiple(of: 2) ? key : value }
+    case .uuid, .timeuuid: return orderUUIDs(a, b)
+    case .list(let element), .set(let element): return orderElements(a, b, keys: element, values: nil)
+    case .map(let key, let value): return orderElements(a, b, keys: key, values: value)
     case .tuple, .user: return orderTuples(a, b, innerTypes)
     case .vector(let element, _): return orderVectors(a, b, element)
     case .frozen(let inner): return inner.compare(a, b)
@@ -38,40 +37,45 @@ extension CQLType {
     return order(x, y)
   }
 
-  private func orderBytes(_ a: [UInt8], _ b: [UInt8]) -> Int {
-    if a == b { return 0 }
-    return a.lexicographicallyPrecedes(b) ? -1 : 1
+  private func orderBytes(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
+    for (x, y) in zip(a, b) where x != y { return order(x, y) }
+    return order(a.count, b.count)
   }
 
-  /// Version first, then the time of version 1, then the bytes (UUIDType.java).
-  private func orderUUID(_ a: [UInt8], _ b: [UInt8]) -> Int {
-    guard let x = UUID(bytes: a), let y = UUID(bytes: b) else { return orderBytes(a, b) }
-    if x.version != y.version { return order(x.version, y.version) }
-    return x.version == 1 ? orderTimeUUID(a, b) : orderBytes(a, b)
-  }
-
-  /// The time, then the low half as signed bytes (TimeUUIDType.java keeps that for old data).
-  private func orderTimeUUID(_ a: [UInt8], _ b: [UInt8]) -> Int {
-    guard let x = UUID(bytes: a), let y = UUID(bytes: b) else { return orderBytes(a, b) }
+  /// A uuid goes by its version first, and by its bytes unless that is 1 (UUIDType.java). Then it is the time, and the
+  /// low half as signed bytes (TimeUUIDType.java keeps that for old data).
+  private func orderUUIDs(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
+    func uuid(_ bytes: ArraySlice<UInt8>) -> UUID {
+      let half = { (bytes: ArraySlice<UInt8>) in UInt64(bitPattern: Values.integer(bytes) ?? 0) }
+      return UUID(high: half(bytes.prefix(8)), low: half(bytes.suffix(8)))
+    }
+    guard a.count == 16, b.count == 16 else { return orderBytes(a, b) }
+    let x = uuid(a)
+    let y = uuid(b)
+    if case .uuid = self {
+      if x.version != y.version { return order(x.version, y.version) }
+      if x.version != 1 { return orderBytes(a, b) }
+    }
     let byTime = order(x.timeUUIDTicks, y.timeUUIDTicks)
     if byTime != 0 { return byTime }
     let flip: UInt64 = 0x8080_8080_8080_8080
     return order(x.low ^ flip, y.low ^ flip)
   }
 
-  private func orderParts(_ a: [UInt8], _ b: [UInt8], _ type: (Int) -> CQLType) -> Int {
-    guard let x = try? collectionElements(of: a), let y = try? collectionElements(of: b) else {
-      return orderBytes(a, b)
-    }
-    for index in 0..<min(x.count, y.count) {
-      let result = type(index).compare(x[index], y[index])
+  private func orderElements(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, keys: CQLType, values: CQLType?) -> Int {
+    guard let x = try? elementSpans(of: a), let y = try? elementSpans(of: b) else { return orderBytes(a, b) }
+    for (left, right) in zip(x, y) {
+      let byKey = keys.compare(a[left.key], b[right.key])
+      let result = byKey != 0 ? byKey : values?.compare(a[left.value], b[right.value]) ?? 0
       if result != 0 { return result }
     }
     return order(x.count, y.count)
   }
 
-  private func orderVectors(_ a: [UInt8], _ b: [UInt8], _ element: CQLType) -> Int {
-    guard let x = try? vectorElements(of: a), let y = try? vectorElements(of: b) else { return orderBytes(a, b) }
+  private func orderVectors(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ element: CQLType) -> Int {
+    guard let x = try? vectorElements(of: Array(a)), let y = try? vectorElements(of: Array(b)) else {
+      return orderBytes(a, b)
+    }
     for (left, right) in zip(x, y) {
       let result = element.compare(left, right)
       if result != 0 { return result }
@@ -79,8 +83,8 @@ extension CQLType {
     return 0
   }
 
-  private func orderTuples(_ a: [UInt8], _ b: [UInt8], _ types: [CQLType]) -> Int {
-    guard let x = try? tupleParts(of: a), let y = try? tupleParts(of: b) else { return orderBytes(a, b) }
+  private func orderTuples(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ types: [CQLType]) -> Int {
+    guard let x = try? tupleParts(of: Array(a)), let y = try? tupleParts(of: Array(b)) else { return orderBytes(a, b) }
     for (index, type) in types.enumerated() {
       switch (x[index], y[index]) {
       case (nil, nil): continue

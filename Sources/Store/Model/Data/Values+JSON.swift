@@ -5,41 +5,48 @@ import Base
 extension CQLType {
   /// The value as JSON text; bytes that are no value of the type show as a string.
   public func json(of bytes: [UInt8]?) -> String {
-    guard let bytes else { return "null" }
+    var writer = ByteWriter()
+    writeJSON(of: bytes, to: &writer)
+    return String(decoding: writer.bytes, as: UTF8.self)
+  }
+
+  public func writeJSON(of bytes: [UInt8]?, to writer: inout ByteWriter) {
+    guard let bytes else { return writer.append("null") }
     switch self {
     case .bigint, .counter, .int, .smallint, .tinyint, .varint, .decimal, .boolean:
-      return bytes.isEmpty ? "\"\"" : text(of: bytes)
+      writer.append(utf8: bytes.isEmpty ? "\"\"" : text(of: bytes))
     case .float, .double:
-      let shown = text(of: bytes)
-      return shown.isEmpty || shown == "NaN" || shown.hasSuffix("Infinity") ? "null" : shown
-    case .frozen(let inner): return inner.json(of: bytes)
+      let isNumber = !bytes.isEmpty && double(of: bytes[...])?.isFinite != false
+      writer.append(utf8: isNumber ? text(of: bytes) : "null")
+    case .frozen(let inner): inner.writeJSON(of: bytes, to: &writer)
     case .list(let element), .set(let element):
       // The write times of a type's fields, and the TTLs of a collection's elements, may be null.
-      let parts = (try? Values.elements(bytes)) ?? []
-      return "[\(parts.map { $0.map(element.json) ?? "null" }.joined(separator: ", "))]"
+      writer.list("[", (try? Values.elements(bytes)) ?? [], "]") { element.writeJSON(of: $0, to: &$1) }
     case .map(let key, let value):
-      let parts = (try? collectionElements(of: bytes)) ?? []
-      let entries = stride(from: 0, to: parts.count, by: 2).map {
-        "\(key.jsonKey(of: parts[$0])): \(value.json(of: parts[$0 + 1]))"
+      writer.list("{", (try? elementSpans(of: bytes[...])) ?? [], "}") { entry, writer in
+        writer.append(utf8: key.jsonKey(of: Array(bytes[entry.key])))
+        writer.append(": ")
+        value.writeJSON(of: Array(bytes[entry.value]), to: &writer)
       }
-      return "{\(entries.joined(separator: ", "))}"
     case .vector(let element, _):
-      let parts = (try? vectorElements(of: bytes)) ?? []
-      return "[\(parts.map { element.json(of: $0) }.joined(separator: ", "))]"
+      writer.list("[", (try? vectorElements(of: bytes)) ?? [], "]") { element.writeJSON(of: $0, to: &$1) }
     case .tuple(let types):
-      let parts = (try? tupleParts(of: bytes)) ?? []
-      return "[\(zip(types, parts).map { $0.json(of: $1) }.joined(separator: ", "))]"
+      writer.list("[", zip(types, (try? tupleParts(of: bytes)) ?? []), "]") { $0.0.writeJSON(of: $0.1, to: &$1) }
     case .user(let type):
-      let parts = (try? tupleParts(of: bytes)) ?? []
-      let members = zip(type.fields, parts).map { "\(Self.quoted(Self.jsonName($0.name))): \($0.type.json(of: $1))" }
-      return "{\(members.joined(separator: ", "))}"
+      writer.list("{", zip(type.fields, (try? tupleParts(of: bytes)) ?? []), "}") { member, writer in
+        writer.append(Self.jsonLabel(member.0.name))
+        member.0.type.writeJSON(of: member.1, to: &writer)
+      }
     case .ascii, .blob, .date, .duration, .inet, .text, .time, .timestamp, .timeuuid, .uuid:
-      return Self.quoted(text(of: bytes))
+      JSON.write(text(of: bytes), to: &writer)
     }
   }
 
+  /// What precedes the value of a column or a field in a JSON object.
+  public static func jsonLabel(_ name: String) -> [UInt8] { JSON.string(jsonName(name)).utf8 + ": ".utf8 }
+
   /// A column's or field's name as a JSON key: one with capitals keeps its CQL quotes.
-  public static func jsonName(_ name: String) -> String {
+  static func jsonName(_ name: String) -> String {
     name.utf8.contains { (0x41...0x5A).contains($0) } ? "\"\(name)\"" : name
   }
 
@@ -51,10 +58,8 @@ extension CQLType {
 
   private func jsonKey(of bytes: [UInt8]) -> String {
     let shown = json(of: bytes)
-    return shown.hasPrefix("\"") ? shown : Self.quoted(shown)
+    return shown.hasPrefix("\"") ? shown : JSON.string(shown).text
   }
-
-  private static func quoted(_ text: String) -> String { JSON.string(text).text }
 
   /// The value that a JSON value stands for; nil for null.
   public func value(fromJSON json: JSON) throws(ValueError) -> [UInt8]? {
@@ -134,5 +139,20 @@ extension CQLType {
     case (_, .integer), (.float, _), (.double, _), (.decimal, _): return try value(fromText: json.text)
     default: throw ValueError("Unable to make \(self) from '\(json.text)'")
     }
+  }
+}
+
+extension ByteWriter {
+  /// Items in brackets, with Cassandra's spacing.
+  @inlinable
+  public mutating func list<Items: Sequence>(
+    _ open: StaticString, _ items: Items, _ close: StaticString, _ write: (Items.Element, inout ByteWriter) -> Void
+  ) {
+    append(open)
+    for (index, item) in items.enumerated() {
+      if index > 0 { append(", ") }
+      write(item, &self)
+    }
+    append(close)
   }
 }

@@ -192,6 +192,8 @@ extension CQLType {
   private static func text<T: BinaryFloatingPoint & LosslessStringConvertible>(_ value: T) -> String {
     if value.isNaN { return "NaN" }
     if value.isInfinite { return value < 0 ? "-Infinity" : "Infinity" }
+    // Here Swift and Java write the same.
+    if value.isZero || (0.001..<1e7).contains(Double(value.magnitude)) { return value.description }
     return FloatingText.java(value.description)
   }
 

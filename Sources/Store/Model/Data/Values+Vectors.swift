@@ -90,6 +90,7 @@ extension CQLType {
   func validateVector(_ bytes: [UInt8]) throws(ValueError) {
     guard case .vector(let element, _) = self else { preconditionFailure("\(self) is no vector") }
     if bytes.isEmpty { return }
+    if case .float = element, bytes.count == vectorElementBytes { return }
     for part in try vectorElements(of: bytes) { try element.validate(part) }
   }
 }

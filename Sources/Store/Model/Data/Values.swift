@@ -30,10 +30,7 @@ public enum Values {
   }
 
   static func bigEndian(_ value: UInt64, bytes count: Int) -> [UInt8] {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(count)
-    for index in 0..<count { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(8 * (count - 1 - index)))) }
-    return bytes
+    (0..<count).map { UInt8(truncatingIfNeeded: value >> UInt64(8 * (count - 1 - $0))) }
   }
 
   /// A big-endian two's complement integer of 1 to 8 bytes.
@@ -67,9 +64,13 @@ public enum Values {
 extension CQLType {
   /// Checks that the bytes are a value of this type. Empty bytes are one for the types for which
   /// Cassandra keeps that old meaning.
-  public func validate(_ bytes: [UInt8]) throws(ValueError) {
+  public func validate(_ bytes: [UInt8]) throws(ValueError) { try validate(bytes[...]) }
+
+  /// - Returns: whether the value is known to be in its `canonical` form.
+  @discardableResult
+  func validate(_ bytes: ArraySlice<UInt8>) throws(ValueError) -> Bool {
     switch self {
-    case .blob: return
+    case .blob: break
     case .text:
       guard isValidUTF8(bytes) else { throw ValueError("String didn't validate.") }
     case .int: try check(bytes, 4, orEmpty: true) { "Expected 4 or 0 byte int (\($0))" }
@@ -86,8 +87,8 @@ extension CQLType {
     case .time: try check(bytes, 8, orEmpty: false) { "Expected 8 byte long for time (\($0))" }
     case .timeuuid:
       try check(bytes, 16, orEmpty: true) { "UUID should be 16 or 0 bytes (\($0))" }
-      guard bytes.isEmpty || bytes[6] & 0xF0 == 0x10 else {
-        throw ValueError("Invalid version for TimeUUID type: 0x\(String(bytes[6] >> 4, radix: 16))")
+      if let version = bytes.dropFirst(6).first.map({ $0 >> 4 }), version != 1 {
+        throw ValueError("Invalid version for TimeUUID type: 0x\(String(version, radix: 16))")
       }
     case .ascii:
       if let bad = bytes.first(where: { $0 > 127 }) {
@@ -95,7 +96,7 @@ extension CQLType {
       }
     case .inet:
       guard [0, 4, 16].contains(bytes.count) else {
-        throw ValueError("Expected 4 or 16 byte inetaddress; got \(Hex.encode(bytes))")
+        throw ValueError("Expected 4 or 16 byte inetaddress; got \(Hex.encode(Array(bytes)))")
       }
     case .decimal:
       guard bytes.isEmpty || bytes.count >= 4 else {
@@ -103,47 +104,65 @@ extension CQLType {
       }
       try checkNumber(bytes)
     case .varint: try checkNumber(bytes)
-    case .duration: _ = try CQLDuration(serialized: bytes)
-    case .list, .set, .map, .tuple, .user, .frozen: try validateParts(bytes)
-    case .vector: try validateVector(bytes)
+    case .duration: _ = try CQLDuration(serialized: Array(bytes))
+    case .frozen(let inner): return try inner.validate(bytes)
+    case .list(let element): return try validateElements(bytes, keys: nil, values: element)
+    case .set(let element): return try validateElements(bytes, keys: element, values: nil)
+    case .map(let key, let value): return try validateElements(bytes, keys: key, values: value)
+    case .tuple, .user: return try validateFields(bytes)
+    case .vector:
+      try validateVector(Array(bytes))
+      return false
     }
+    return true
   }
 
   private func check(
-    _ bytes: [UInt8], _ length: Int, orEmpty: Bool, _ message: (Int) -> String
+    _ bytes: ArraySlice<UInt8>, _ length: Int, orEmpty: Bool, _ message: (Int) -> String
   ) throws(ValueError) {
     guard bytes.count == length || (orEmpty && bytes.isEmpty) else { throw ValueError(message(bytes.count)) }
   }
 
-  private func checkNumber(_ bytes: [UInt8]) throws(ValueError) {
+  private func checkNumber(_ bytes: ArraySlice<UInt8>) throws(ValueError) {
     guard bytes.count <= BigInteger.maxBytes else {
       throw ValueError("A \(self) of \(bytes.count) bytes is longer than the limit of \(BigInteger.maxBytes) bytes")
     }
   }
 
-  private func isValidUTF8(_ bytes: [UInt8]) -> Bool {
+  private func isValidUTF8(_ bytes: ArraySlice<UInt8>) -> Bool {
     // Most text is ASCII; the full check costs more.
-    bytes.allSatisfy { $0 < 0x80 } || String(validating: bytes, as: UTF8.self) != nil
+    bytes.reduce(0, |) < 0x80 || String(validating: bytes, as: UTF8.self) != nil
   }
 
-  private func validateParts(_ bytes: [UInt8]) throws(ValueError) {
+  private func validateElements(_ bytes: ArraySlice<UInt8>, keys: CQLType?, values: CQLType?) throws(ValueError) -> Bool
+  {
+    let elements = try elementSpans(of: bytes)
+    var isCanonical = true
+    for element in elements {
+      if try keys?.validate(bytes[element.key]) == false { isCanonical = false }
+      if try values?.validate(bytes[element.value]) == false { isCanonical = false }
+    }
+    return isCanonical && keys?.ascends(elements, in: bytes) != false
+  }
+
+  /// Part by part, so that the first bad one is the one that is named.
+  private func validateFields(_ bytes: ArraySlice<UInt8>) throws(ValueError) -> Bool {
+    var rest = bytes
+    var isCanonical = true
+    for (index, type) in innerTypes.enumerated() {
+      if try Self.tuplePart(index, of: &rest).map(type.validate) != true { isCanonical = false }
+    }
+    try Self.expectEnd(rest)
+    return isCanonical
+  }
+
+  /// A float, a double or an integer.
+  public func double(of bytes: ArraySlice<UInt8>) -> Double? {
+    guard let raw = Values.integer(bytes) else { return nil }
     switch self {
-    case .frozen(let inner): try inner.validate(bytes)
-    case .list(let element), .set(let element):
-      for part in try collectionElements(of: bytes) { try element.validate(part) }
-    case .map(let key, let value):
-      for (index, part) in try collectionElements(of: bytes).enumerated() {
-        try (index.isMultiple(of: 2) ? key : value).validate(part)
-      }
-    case .tuple, .user:
-      // Part by part, so that the first bad one is the one that is named.
-      var offset = 0
-      for (index, type) in innerTypes.enumerated() {
-        guard let part = try Self.tuplePart(index, of: bytes, &offset) else { continue }
-        try type.validate(part)
-      }
-      try Self.expectEnd(of: bytes, offset)
-    default: preconditionFailure("\(self) has no parts")
+    case .float: return bytes.count == 4 ? Double(Float(bitPattern: UInt32(truncatingIfNeeded: raw))) : nil
+    case .double: return bytes.count == 8 ? Double(bitPattern: UInt64(bitPattern: raw)) : nil
+    default: return Double(raw)
     }
   }
 }

@@ -384,7 +384,7 @@ extension Entry {
         var newest = row.liveness?.timestampMicroseconds ?? .min
         if let deletion = row.deletion { newest = max(newest, deletion.timestampMicroseconds) }
         for part in row.collectionDeletions { newest = max(newest, part.deletion.timestampMicroseconds) }
-        for cell in row.cells { newest = max(newest, cell.timestampMicroseconds) }
+        for cell in row.spans { newest = max(newest, cell.timestampMicroseconds) }
         return newest
       }
     }

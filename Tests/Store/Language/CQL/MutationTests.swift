@@ -266,3 +266,12 @@ import Testing
     }
   }
 }
+
+extension CQLType {
+  func collectionValue(of cells: [Cell], nowInSeconds: Int64) -> [UInt8]? {
+    let row = Row(cells: cells)
+    var writer = ByteWriter()
+    return writeCollection(of: row.spans[...], in: row.bytes, nowInSeconds: nowInSeconds, to: &writer)
+      ? writer.bytes : nil
+  }
+}

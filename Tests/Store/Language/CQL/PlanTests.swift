@@ -187,7 +187,18 @@ import Testing
       Issue.record("no select")
       return
     }
-    let json = select.json([Values.text("a\"b"), nil, Values.int(3)])
-    #expect(String(decoding: json, as: UTF8.self) == #"{"k": "a\"b", "\"V\"": null, "n": 3}"#)
+    var json = ByteWriter()
+    select.writeJSON([Values.text("a\"b"), nil, Values.int(3)], to: &json)
+    #expect(String(decoding: json.bytes, as: UTF8.self) == #"{"k": "a\"b", "\"V\"": null, "n": 3}"#)
+  }
+}
+
+extension RowValues {
+  init(values: [[UInt8]?], writeTimesMicroseconds: [Int64?] = [], timesToLiveSeconds: [Int32?] = []) {
+    self.init()
+    places = values.map { _ in .null }
+    for (slot, value) in values.enumerated() { set(slot, to: value) }
+    self.writeTimesMicroseconds = writeTimesMicroseconds
+    self.timesToLiveSeconds = timesToLiveSeconds
   }
 }

@@ -75,10 +75,10 @@ struct RandomData {
       var row = Row()
       for _ in 0..<count {
         let path = (0..<4).map { _ in UInt8(generator.below(256)) }
-        row.cells.append(Cell(column: 1, path: path, timestampMicroseconds: 1, localDeletionSeconds: 0, value: [1]))
+        row.append(Cell(column: 1, path: path, timestampMicroseconds: 1, localDeletionSeconds: 0, value: [1]))
       }
       let steps = StepCount.of { row.normalize() }
-      #expect(zip(row.cells, row.cells.dropFirst()).allSatisfy(Cell.precedes))
+      #expect(zip(row.spans, row.spans.dropFirst()).allSatisfy { $0.precedes($1, in: row.bytes) })
       return steps
     }
     // The square of eight times the elements would be 64 times the steps.
@@ -134,8 +134,8 @@ struct RandomData {
     (Cell(column: 0, timestampMicroseconds: 1, value: [2]), Cell(column: 0, timestampMicroseconds: 1, value: [1, 9])),
   ])
   func theRule(winner: Cell, loser: Cell) {
-    #expect(winner.reconciled(with: loser) == winner)
-    #expect(loser.reconciled(with: winner) == winner)
+    #expect(Row(cells: [winner]).merged(with: Row(cells: [loser])).cells == [winner])
+    #expect(Row(cells: [loser]).merged(with: Row(cells: [winner])).cells == [winner])
   }
 
   @Test func aCutOffAnswerSaysNothingOfWhatLiesBehindIt() throws {

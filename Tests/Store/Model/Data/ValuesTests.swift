@@ -189,9 +189,15 @@ import Testing
       cell(Values.int(3), []), cell(Values.int(-3), []), cell(Values.int(5), nil),
       cell(Values.int(6), [], ttl: 5, at: 10),
     ]
-    #expect(set.text(of: set.collectionValue(of: cells, nowInSeconds: 10)) == "{-3, 3}")
-    #expect(set.text(of: set.collectionValue(of: cells, nowInSeconds: 9)) == "{-3, 3, 6}")
-    #expect(set.collectionValue(of: cells.suffix(1), nowInSeconds: 11) == nil)
+    let row = Row(cells: cells)
+    func value(at seconds: Int64, from first: Int = 0) -> [UInt8]? {
+      var writer = ByteWriter()
+      let isLive = set.writeCollection(of: row.spans[first...], in: row.bytes, nowInSeconds: seconds, to: &writer)
+      return isLive ? writer.bytes : nil
+    }
+    #expect(set.text(of: value(at: 10)) == "{-3, 3}")
+    #expect(set.text(of: value(at: 9)) == "{-3, 3, 6}")
+    #expect(value(at: 11, from: 3) == nil)
   }
 
   @Test(arguments: [
@@ -249,7 +255,7 @@ import Testing
   @Test func sumsNumbersOfAnyLength() throws {
     func check(_ type: CQLType, _ numbers: [String], _ sum: String, _ average: String) throws {
       var total = NumberSum(type)
-      for number in numbers { try total.add(try type.value(fromText: number)) }
+      for number in numbers { try total.add(try type.value(fromText: number)[...]) }
       #expect(type.text(of: total.sum) == sum)
       #expect(type.text(of: total.average(of: Int64(numbers.count))) == average)
     }
@@ -262,15 +268,15 @@ import Testing
     try check(.varint, ["-7", "0"], "-7", "-3")
     try check(.decimal, ["1e3", "0.001"], "1000.001", "500.000")
     var wide = NumberSum(.decimal)
-    try wide.add(try CQLType.decimal.value(fromText: "1"))
-    #expect(throws: ValueError.self) { try wide.add(try CQLType.decimal.value(fromText: "1e-1000000")) }
+    try wide.add(try CQLType.decimal.value(fromText: "1")[...])
+    #expect(throws: ValueError.self) { try wide.add(try CQLType.decimal.value(fromText: "1e-1000000")[...]) }
   }
 
   @Test func aSumWhoseScaleClimbsFromRowToRowEnds() throws {
     var total = NumberSum(.decimal)
     #expect(throws: ValueError.self) {
       for step in 0..<12 {
-        try total.add(Values.int(Int32(step * NumberSum.maxScaleSpan)) + [1])
+        try total.add(Values.int(Int32(step * NumberSum.maxScaleSpan))[...] + [1])
       }
     }
   }

@@ -151,16 +151,8 @@ final class NearestRows {
 
   /// The rows that pass the filter and have this rank.
   private func rowCount(of partition: Partition, rank: UInt32) throws(DecodeError) -> Int {
-    let layout = access.request.layout
-    let now = command.nowInSeconds
-    let shared = try layout.shared(partition)
-    var rows: [RowValues] = []
-    for entry in partition.entries where entry.kind == .row {
-      let row = try layout.row(entry)
-      guard row.isLive(nowInSeconds: now) else { continue }
-      rows.append(try layout.values(shared, clustering: entry.clustering, row, nowInSeconds: now))
+    try access.request.layout.liveRows(of: partition, nowInSeconds: command.nowInSeconds).count { row in
+      row[nearest.slot].flatMap { scorer.rank(Array($0)) } == rank && access.request.plan.filter.matches(row)
     }
-    if rows.isEmpty { rows = [try layout.values(shared, clustering: nil, nil, nowInSeconds: now)] }
-    return rows.count { $0.values[nearest.slot].flatMap(scorer.rank) == rank && access.request.plan.filter.matches($0) }
   }
 }

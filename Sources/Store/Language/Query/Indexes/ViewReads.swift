@@ -19,8 +19,11 @@ final class ViewReads {
       var row = try entry.row()
       table.hideDropped(in: &row)
       guard row.isLive(nowInSeconds: nowInSeconds) else { return nil }
-      let cells = row.cells.filter { $0.isLive(nowInSeconds: nowInSeconds) }
-      return (entry, Row(liveness: Liveness(timestampMicroseconds: 0), cells: cells))
+      row.spans.removeAll { !$0.isLive(nowInSeconds: nowInSeconds) }
+      row.liveness = Liveness(timestampMicroseconds: 0)
+      row.deletion = nil
+      row.collectionDeletions = []
+      return (entry, row)
     }
   }
 
@@ -89,7 +92,7 @@ final class ViewReads {
       guard let clustering = place.clustering, command.ranges.contains(where: { $0.contains(clustering) }),
         let key = candidate.partition?.key,
         let (entry, row) = try candidate.liveRow(of: indexer.table, nowInSeconds: command.nowInSeconds),
-        indexer.entries(of: row, key, entry).first?.key == Indexer.viewTerm + candidate.entry.key
+        indexer.place(of: row, key, entry.clustering) == place
       else { continue }
       if response.partitions.last?.key != place.key {
         response.partitions.append(Partition(key: place.key, entries: []))
