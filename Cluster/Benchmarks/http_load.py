@@ -28,8 +28,8 @@ class Load:
         self.seconds, self.failed, self.bytes = [], [], 0
         self._answered = answered
         self._good = b"HTTP/1.1 " + good
-        # Select has microseconds, where epoll has milliseconds.
-        self._selector = selectors.SelectSelector()
+        # Select has microseconds, where epoll has milliseconds. But it fails beside a thousand open connections.
+        self._selector = selectors.SelectSelector() if rate else selectors.PollSelector()
         self._idle = collections.defaultdict(list)
         self._busy = collections.Counter()
         began = time.monotonic()
