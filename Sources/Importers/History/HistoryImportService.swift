@@ -151,6 +151,11 @@ public final class HistoryImportService: Service {
     let isWhole = row.percent.map { Double($0) >= 100 * Title.finishedProgress } ?? (row.positionMilliseconds == nil)
     let isCompleted = row.isCompleted ?? isWhole
     let share = row.percent ?? (isCompleted ? 100 : 0)
+    guard isCompleted || share == 0 || row.positionMilliseconds != nil || title.durationMilliseconds != nil else {
+      throw Refusal(
+        line: row.line, why: "A percentage needs the title's duration. Encode the title or set it, and import again.",
+        value: title.episodeID ?? title.titleID)
+    }
     let position = row.positionMilliseconds ?? (title.durationMilliseconds ?? 0) * share / 100
     return Viewing(
       videoID: title.titleID,

@@ -124,6 +124,9 @@ struct HistoryRow {
   func viewing(by conventions: Conventions) throws(Refusal) -> ImportedViewing {
     var viewing = viewing
     if let date { viewing.watchedAtMilliseconds = try Self.milliseconds(of: date, order: conventions.dateOrder) }
+    guard viewing.watchedAtMilliseconds.map(ImportedViewing.times.contains) ?? true else {
+      throw Refusal(message: "The date must be between 1970 and today.", example: date)
+    }
     if let percent { viewing.percent = Int64((100 * percent / conventions.percentScale).rounded()) }
     if let rating {
       guard rating <= conventions.ratingScale else {

@@ -6,6 +6,8 @@ import Web
 /// A viewing, a rating, or both.
 public struct ImportedViewing: APIObject, Equatable, Sendable {
   static let maxTextBytes = 512
+  /// In milliseconds since 1970.
+  static let times: ClosedRange<Int64> = 1...1 << 45
   static let maxPositionMilliseconds: Int64 = 86_400_000
 
   public static var blank: Self { Self() }
@@ -34,7 +36,7 @@ public struct ImportedViewing: APIObject, Equatable, Sendable {
     field("season", &season)
     field("episode", &episode)
     field("watched_at_ms", &watchedAtMilliseconds, "Without it, the row is only a rating.") {
-      try $0.integer(in: 1...1 << 45)
+      try $0.integer(in: Self.times)
     }
     field("position_ms", &positionMilliseconds) { try $0.integer(in: 0...Self.maxPositionMilliseconds) }
     field("percent", &percent, "Or how much was watched.") { try $0.integer(in: 0...100) }

@@ -66,6 +66,14 @@ import Web
     #expect(stranger["refused"]?[0]?["value"] == "b@example.org" && stored("thumb", in: "title_marks") == ["down"])
   }
 
+  @Test func aPercentageOfATitleWithoutADurationIsNamedInsteadOfLost() throws {
+    company.add(title: "bare") { $0.durationMilliseconds = nil }
+    let report = try send(
+      #""video_id":"bare","watched_at_ms":1000,"percent":40"#, #""video_id":"p","watched_at_ms":1000,"percent":40"#)
+    #expect(report["refused"]?.array?.map { $0["value"] } == ["bare"])
+    #expect(stored("position_ms", in: "bookmarks") == ["2400000"])
+  }
+
   @Test func itCanBeRepeatedAndChangesNothingThatTheViewerHasDoneHere() throws {
     let row = #""video_id":"p","watched_at_ms":1000,"thumb":"up""#
     try send(row, query: "?dry_run=true")

@@ -31,6 +31,11 @@ import Titles
     #expect(problems.groups.map(\.lines) == [[6]])
   }
 
+  @Test func aDateThatNoNodeTakesRefusesOnlyItsRow() throws {
+    let rows = try read("email,title,date", "a@example.org,A,2026-11-03", "a@example.org,B,9999-01-01")
+    #expect(rows.map(\.line) == [2] && problems.groups.map(\.lines) == [[3]])
+  }
+
   @Test func theWholeFileDecidesTheOrderOfDayAndMonth() throws {
     let rows = try read("email,title,date", "a@example.org,A,03/11/2026", "a@example.org,B,30/11/2026")
     #expect(rows.first?.watchedAtMilliseconds == 1_793_664_000_000)
