@@ -34,7 +34,7 @@ extension Command {
       "slow_edges_left": .count(learning.slowEdgesLeft),
     ])
     let rows =
-      stalls.map { [$0.label, TextTable.number(100 * $0.share, digits: 3) + "%"] } + [
+      stalls.map { [$0.label, TextTable.number(100 * $0.share, digits: 5) + "%"] } + [
         ["Slow edges that a network left", "\(learning.slowEdgesLeft) of \(settings.edges - learning.healthyEdges)"],
         ["Healthy edges that a network left", "\(learning.healthyEdgesLeft) of \(learning.healthyEdges)"],
       ]

@@ -32,6 +32,9 @@ public struct PlayerTrial: Equatable {
   /// The best throughput since the last trial.
   private var lineKilobits = 0
   private var isLineKnown = false
+  private var lastKilobits = 0
+  /// The average has lost a third since the last report, so the true rate may be far lower.
+  private var isFalling = false
   private var suspects: [Sample] = []
   private var waitedReports = 0
   private var avoided: [String] = []
@@ -39,7 +42,7 @@ public struct PlayerTrial: Equatable {
   public init() {}
 
   /// If so, the player should report again soon.
-  public var isUndecided: Bool { offered.isEmpty || lineKilobits == 0 || !suspects.isEmpty }
+  public var isUndecided: Bool { offered.isEmpty || lineKilobits == 0 || isFalling || !suspects.isEmpty }
 
   /// - Parameters:
   ///   - samples: of the sources that the player has used.
@@ -53,11 +56,14 @@ public struct PlayerTrial: Equatable {
   ) -> (order: [String], slow: [Sample], content: Sample?) {
     var slow: [Sample] = []
     var content: Sample?
+    isFalling = false
     // The first report has only the player's default.
     if let own = samples.first(where: { $0.source == offered }) {
+      isFalling = 3 * own.kilobits < 2 * lastKilobits
+      lastKilobits = own.kilobits
       slow = compare(own)
       if suspects.isEmpty {
-        if isDoubtful(own, topKilobits: topKilobits) { suspects = [own] } else { content = own }
+        if isDoubtful(own, topKilobits: topKilobits) { suspects = [own] } else if !isFalling { content = own }
         lineKilobits = max(lineKilobits, own.kilobits)
       }
     } else if !offered.isEmpty, !samples.isEmpty {
@@ -125,6 +131,7 @@ extension PlayerTrial: ByteCodable {
     writer.flag(wasReordered)
     writer.count(lineKilobits)
     writer.flag(isLineKnown)
+    writer.count(lastKilobits)
     writer.list(suspects) { writer, sample in
       writer.lengthPrefixed(sample.source)
       writer.count(sample.kilobits)
@@ -138,6 +145,7 @@ extension PlayerTrial: ByteCodable {
     wasReordered = try reader.flag()
     lineKilobits = try reader.number()
     isLineKnown = try reader.flag()
+    lastKilobits = try reader.number()
     for _ in 0..<(try reader.count(max: Self.maxSources)) {
       suspects.append(Sample(try reader.lengthPrefixedString(), kilobits: try reader.number()))
     }

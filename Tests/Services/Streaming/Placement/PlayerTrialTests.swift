@@ -35,6 +35,21 @@ import Testing
     #expect(play(reports: 50) { _, _ in 1500 } == ("a far a", []))
   }
 
+  /// dash.js halves its average with each slow segment, so it stays above any bitrate for a while.
+  @Test func aFallingAverageDoesNotSpeakForItsSource() throws {
+    var state = PlayerTrial().encoded
+    let steps = try [500, 36_463, 18_251, 9145, 9000].map { kilobits in
+      var trial = try #require(PlayerTrial.decoded(state))
+      let step = trial.advance(
+        with: [.init("a", kilobits: kilobits)], order: ["a", "b", "origin"], origin: "origin", topKilobits: 300
+      ) { _ in nil }
+      state = trial.encoded
+      return (isContent: step.content != nil, reportsSoon: trial.isUndecided)
+    }
+    #expect(steps.map(\.isContent) == [false, true, false, false, true])
+    #expect(steps.map(\.reportsSoon) == [true, false, true, true, false])
+  }
+
   @Test func aSourceThatThePlayerCannotReachIsReported() {
     #expect(play { source, _ in source == "a" ? nil : 9000 } == ("a b", ["a"]))
   }
