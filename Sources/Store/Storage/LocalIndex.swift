@@ -25,6 +25,7 @@ final class LocalIndex {
   var sweepPosition: [UInt8]
   var isWasteful = false
   var vectors: CachedVectors?
+  var bounds = PositionBounds()
   /// A vector index is loaded into memory once, without waiting for a search.
   var needsPreload: Bool
 

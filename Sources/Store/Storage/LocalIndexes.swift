@@ -104,7 +104,9 @@ public final class LocalIndexes {
   }
 
   private func put(_ entry: IndexEntry, into index: LocalIndex) {
-    database.put(index.entryPrefix + entry.key, entry.value)
+    let key = index.entryPrefix + entry.key
+    database.put(key, entry.value)
+    index.bounds.add(key, termStart: index.entryPrefix.count, ticket: store.pendingTicket)
     vectorCache.add(entry, to: index)
   }
 
@@ -132,7 +134,10 @@ public final class LocalIndexes {
 
   func restart() {
     // A batch that seemed lost may be there after all.
-    for index in all { index.vectors = nil }
+    for index in all {
+      index.vectors = nil
+      index.bounds.removeAll()
+    }
     if !all.isEmpty || !orphans.isEmpty { isLoaded = false }
   }
 
