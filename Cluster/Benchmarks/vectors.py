@@ -17,7 +17,7 @@ from large import wait_until_idle
 from pairs import Cassandra, paired
 from strict_load import session
 
-VECTORS, CLUSTERS, NEAREST = 100_000, 100, 10
+VECTORS, NEAREST = 100_000, 10
 RECALL_QUERIES, WARMING_QUERIES, ROUND_QUERIES, PAIRS = 20, 2_000, 200, 5
 CASSANDRA_BASE = 100
 Point = Sequence[float]
@@ -60,10 +60,10 @@ class Side:
         return statistics.mean(len(keys & truth) / NEAREST for keys, truth in zip(found, truths, strict=True))
 
 
-def compare(cluster: Cluster, cassandra: Cassandra, dimensions: int) -> list[Bar]:
-    print(f"{VECTORS:,} vectors of {dimensions} floats", flush=True)
+def compare(cluster: Cluster, cassandra: Cassandra, dimensions: int, clusters: int) -> list[Bar]:
+    print(f"{VECTORS:,} vectors of {dimensions} floats around {clusters} centres", flush=True)
     dice = random.Random(1)
-    centres = [[dice.gauss(0, 1) for _ in range(dimensions)] for _ in range(CLUSTERS)]
+    centres = [[dice.gauss(0, 1) for _ in range(dimensions)] for _ in range(clusters)]
 
     def points(count: int) -> list[Point]:
         return [tuple(dice.gauss(mean, 0.5) for mean in dice.choice(centres)) for _ in range(count)]
@@ -86,13 +86,13 @@ def compare(cluster: Cluster, cassandra: Cassandra, dimensions: int) -> list[Bar
     ]
 
 
-def measure(directory: Path, peers: str, sizes: list[int]) -> list[Bar]:
+def measure(directory: Path, peers: str, sizes: list[int], clusters: int) -> list[Bar]:
     cluster = Cluster(directory / "marquee", nodes=1)
     cassandra = Cassandra(peers, directory / "cassandra", 1, CASSANDRA_BASE, 7_199)
     try:
         cluster.up()
         cassandra.up()
-        return [bar for dimensions in sizes for bar in compare(cluster, cassandra, dimensions)]
+        return [bar for dimensions in sizes for bar in compare(cluster, cassandra, dimensions, clusters)]
     finally:
         cassandra.down()
         cluster.down()
@@ -102,5 +102,6 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--peers", required=True)
     parser.add_argument("--dimensions", type=int, nargs="+", default=[32, 384])
-    arguments = parser.parse_args()
-    sys.exit(run_benchmark(lambda directory: measure(directory, arguments.peers, arguments.dimensions)))
+    parser.add_argument("--clusters", type=int, default=100, help="1 for vectors without clusters")
+    options = parser.parse_args()
+    sys.exit(run_benchmark(lambda directory: measure(directory, options.peers, options.dimensions, options.clusters)))

@@ -139,9 +139,10 @@ struct PackedVectors: Sendable {
         let minScore = bound(query, own, product: product, offset: offset - offsetError, side: -1)
         if VectorScorer.rank(of: Float(minScore)) < minRank { continue }
         hits.append(Hit(maxScore: maxScore, number: number * vectorsPerChunk + index))
-        guard hits.count == 2 * limit else { continue }
+        // The sooner the floor rises, the fewer vectors are read to their ends.
+        guard hits.count > limit + limit / 4 else { continue }
         hits.sort { $0.maxScore > $1.maxScore }
-        hits.removeLast(limit)
+        hits.removeLast(hits.count - limit)
         floor = hits[limit - 1].maxScore
       }
     }

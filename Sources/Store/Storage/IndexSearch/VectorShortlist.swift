@@ -43,7 +43,7 @@ final class VectorShortlist {
     nowInSeconds = lookup.nowInSeconds
     minRank = Self.rank(at: lookup.positions.first?.start ?? [])
     entriesPerStep = min(max(16, lookup.limit + 1), Self.maxEntriesPerStep)
-    limit = 64 + 4 * max(0, lookup.limit)
+    limit = 16 + 4 * max(0, lookup.limit)
   }
 
   var isLoading: Bool { !isAbandoned && vectors != nil && (vectors?.loadedCount == nil || hasRemoved) }
