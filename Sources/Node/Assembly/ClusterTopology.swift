@@ -7,14 +7,14 @@ import Ring
 
 final class ClusterTopology: Topology {
   private let metadata: Metadata
+  let localHostID: UUID
   let localDatacenter: String
 
   init(metadata: Metadata) {
     self.metadata = metadata
+    localHostID = metadata.snapshot.localHostID
     localDatacenter = metadata.snapshot.local.datacenter
   }
-
-  var localHostID: UUID { metadata.snapshot.localHostID }
 
   func speculativeRetry(table: UUID) -> String? {
     // Kept as CQL writes it.

@@ -133,7 +133,7 @@ final class PartFactory {
       try self.node?.snapshotEraser.noteErasure(of: partition, in: table)
     }
     return LocalReplica(
-      store: store, table: { metadata.snapshot.schema.table(id: $0) }, erasures: erasures,
+      store: store, table: metadata.table, erasures: erasures,
       syncedKeyspaces: ServiceTable.keyspaces, isOnlyReplica: { self.node?.isOnlyReplica(of: $0) ?? true },
       isQuarantineReadable: { self.node?.rebuilding.refill.hasHidden ?? false })
   }

@@ -6,9 +6,6 @@ import Data
 struct CachedAnswer {
   /// The part of a command that decides its answer, within one partition.
   struct Shape {
-    /// One array for most answers, which so stays in the processor's cache.
-    private static let allRows = [ClusteringRange.all]
-
     var ranges: [ClusteringRange]
     var isReversed: Bool
     var wantsStatics: Bool
@@ -17,7 +14,7 @@ struct CachedAnswer {
     var columns: [UInt16]?
 
     init(_ command: ReadCommand) {
-      ranges = command.ranges == Self.allRows ? Self.allRows : command.ranges
+      ranges = command.ranges == ClusteringRange.whole ? ClusteringRange.whole : command.ranges
       isReversed = command.isReversed
       wantsStatics = command.wantsStatics
       rowLimit = command.rowLimit

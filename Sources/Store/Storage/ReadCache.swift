@@ -45,7 +45,8 @@ struct ReadCache {
 
     var costBytes: Int { others.reduce(first.costBytes) { $0 + $1.costBytes } }
 
-    mutating func use(_ command: ReadCommand) -> ReadResponse? {
+    mutating func use(_ command: ReadCommand, in current: Int) -> ReadResponse? {
+      guard generation == current else { return nil }
       wasUsed = true
       if first.answers(command) { return first.response }
       return others.first { $0.answers(command) }?.response
@@ -95,8 +96,9 @@ struct ReadCache {
     guard let index = answers.index(forKey: Key(incarnation: command.incarnation, partition: partition)) else {
       return nil
     }
-    if answers.values[index].generation != generation, !revalidate(at: index) { return nil }
-    return answers.values[index].use(command)
+    // Only a mutating access to a dictionary's value copies nothing.
+    if let response = answers.values[index].use(command, in: generation) { return response }
+    return revalidate(at: index) ? answers.values[index].use(command, in: generation) : nil
   }
 
   /// - Returns: false if the answers were invalid, and are gone now.

@@ -31,10 +31,7 @@ enum StorageKey {
   }
 
   static func append(_ value: UInt32, to key: inout [UInt8]) {
-    key.append(UInt8(truncatingIfNeeded: value >> 24))
-    key.append(UInt8(truncatingIfNeeded: value >> 16))
-    key.append(UInt8(truncatingIfNeeded: value >> 8))
-    key.append(UInt8(truncatingIfNeeded: value))
+    unsafe withUnsafeBytes(of: value.bigEndian) { unsafe key.append(contentsOf: $0) }
   }
 
   static func appendIncarnation(_ incarnation: UInt32, to key: inout [UInt8]) {

@@ -40,7 +40,7 @@ extension Store {
 
   private func scan(_ run: inout ReadRun, through last: ReadCursor?) throws(StorageFailure) {
     do throws(StorageFailure) {
-      var iterator = try database.iterator(fillCache: false)
+      var iterator = try database.iterator(fillCache: run.command.isShortFirstPage)
       try scan(&run, &iterator, through: last)
       try iterator.check()
     } catch {
@@ -159,5 +159,13 @@ extension Store {
     for fold in run.folds { merger.carryOut(fold) }
     return ReadResponse(
       partitions: run.partitions, hasMore: run.hasMore, statedEnd: run.hasMore ? run.statedEnd : nil)
+  }
+}
+
+extension ReadCommand {
+  /// Whether it is no part of a long scan, whose blocks would push out those of point reads.
+  fileprivate var isShortFirstPage: Bool {
+    guard case .range(_, after: nil) = scope else { return false }
+    return rowLimit <= 200
   }
 }

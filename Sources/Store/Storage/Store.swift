@@ -252,7 +252,7 @@ public final class Store {
         writeSampler.sample(Array(key[...]), in: self)
         writeSampler.bytesUntilSample += bytes
       }
-      let sequence = entry.kind == .row ? sequence(for: entry.value, stem: key, in: state) : takeSequence()
+      let sequence = entry.isRow ? sequence(for: entry.value, stem: key, in: state) : takeSequence()
       StorageKey.appendSequence(sequence, to: &key)
       if entry.kind != .row {
         heads.mark(incarnation, in: database)

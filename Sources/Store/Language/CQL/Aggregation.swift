@@ -43,22 +43,20 @@ public struct Aggregation {
   public mutating func add(_ row: RowValues, _ context: borrowing EvaluationContext) throws(CQLFailure) {
     if isEmpty { firstRow = row }
     isEmpty = false
-    for (index, (function, argument)) in aggregates.enumerated() {
-      guard let argument else {
+    for index in aggregates.indices {
+      guard let argument = aggregates[index].argument else {
         states[index].count += 1
         continue
       }
       guard let value = try argument.span(row, context) else { continue }
-      do throws(ValueError) { try add(value, function, to: index) } catch { throw .invalid(error.message) }
+      do throws(ValueError) { try add(value, to: index) } catch { throw .invalid(error.message) }
     }
   }
 
-  private mutating func add(
-    _ value: ArraySlice<UInt8>, _ function: AggregateFunction, to index: Int
-  ) throws(ValueError) {
+  private mutating func add(_ value: ArraySlice<UInt8>, to index: Int) throws(ValueError) {
     states[index].count += 1
-    let type = function.argument ?? .blob
-    switch function.body {
+    let type = aggregates[index].function.argument ?? .blob
+    switch aggregates[index].function.body {
     case .countRows, .count: return
     case .minimum:
       guard let extreme = states[index].extreme, type.compare(extreme[...], value) <= 0 else {

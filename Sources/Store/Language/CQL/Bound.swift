@@ -117,7 +117,7 @@ public final class BoundSelect: Sendable {
   public let selectors: [BoundSelector]
   /// What a row must bring: the columns that selectors, filters and orderings speak of, in slots.
   public let fetched: [Column]
-  /// Where every selector is a plain column: its slot.
+  /// The selectors' slots, if each row is shown with columns as they are.
   public let plainSlots: [Int]?
   public let isDistinct: Bool
   public let isJSON: Bool
@@ -166,7 +166,6 @@ public final class BoundSelect: Sendable {
     self.fetched = fetched
     var slots: [Int] = []
     for case .column(let slot, _) in selectors { slots.append(slot) }
-    plainSlots = slots.count == selectors.count ? slots : nil
     self.isDistinct = isDistinct
     self.isJSON = isJSON
     jsonLabels = isJSON ? columns.map { CQLType.jsonLabel($0.name) } : []
@@ -177,6 +176,7 @@ public final class BoundSelect: Sendable {
     self.mergeOrder = mergeOrder
     self.nearest = nearest
     isSorted = !mergeOrder.isEmpty || nearest != nil
+    plainSlots = slots.count == selectors.count && !isJSON && !isAggregate && !isSorted ? slots : nil
     var masks: [Int: ColumnMask] = [:]
     for (slot, column) in fetched.enumerated() { masks[slot] = table.attachments.masks[column.name] }
     self.masks = masks

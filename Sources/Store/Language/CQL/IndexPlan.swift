@@ -32,10 +32,12 @@ public final class IndexPlan {
   /// For ANN OF.
   public let scorer: VectorScorer?
 
-  init(_ select: BoundSelect, _ plan: SelectPlan, _ context: borrowing EvaluationContext) throws(CQLFailure) {
+  init(_ select: BoundSelect, _ tests: RowFilter, limit: Int?, _ context: borrowing EvaluationContext)
+    throws(CQLFailure)
+  {
     var exact: [Condition] = []
     var ranges: [Condition] = []
-    for (filter, check) in zip(select.restrictions.filters, plan.filter.checks) {
+    for (filter, check) in zip(select.restrictions.filters, tests.checks) {
       guard let indexer = filter.indexer, let found = Condition(indexer, check) else { continue }
       if found.isOneTerm {
         exact.append(found)
@@ -49,7 +51,7 @@ public final class IndexPlan {
     }
     conditions = Array((exact + ranges).prefix(Self.maxConditions))
     scorer = try select.nearest.map { nearest throws(CQLFailure) in
-      try Self.scorer(nearest, select.fetched[nearest.slot], limit: plan.limit, context)
+      try Self.scorer(nearest, select.fetched[nearest.slot], limit: limit, context)
     }
   }
 

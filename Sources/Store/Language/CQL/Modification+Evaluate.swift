@@ -57,14 +57,14 @@ extension BoundModification {
     var row = UniformRowWriter(
       timestampMicroseconds: times.timestampMicroseconds, liveness: kind == .insert ? liveness(times) : nil,
       reserving: size)
-    for operation in operations {
-      guard case .set(let term) = operation.action else { preconditionFailure("not plain: \(operation)") }
+    for index in operations.indices {
+      guard case .set(let term) = operations[index].action else { preconditionFailure("not plain: \(operations)") }
       switch try term.evaluate(context) {
       case .unset: continue
-      case .null: row.append(times.cell(operation.column, nil), in: [])
+      case .null: row.append(times.cell(operations[index].column, nil), in: [])
       case .bytes(let bytes):
-        if !indexedVectors.isEmpty { try checkIndexable(bytes, in: operation.column) }
-        row.append(times.cell(operation.column, bytes.indices), in: bytes)
+        if !indexedVectors.isEmpty { try checkIndexable(bytes, in: operations[index].column) }
+        row.append(times.cell(operations[index].column, bytes.indices), in: bytes)
       }
     }
     return row.take().map { Partition(key: key, entries: [Entry(kind: .row, clustering: clustering, value: $0)]) }

@@ -33,7 +33,7 @@ extension BoundRestrictions {
   func onePartitionKey(_ context: borrowing EvaluationContext) throws(CQLFailure) -> PartitionKey {
     guard case .key(let choices) = partition else { preconditionFailure("no partition key in \(table.name)") }
     if choices.count == 1, case .one(let term) = choices[0] {
-      let bytes = try keyValue(term, table.partitionKey[0], context)
+      let bytes = try keyValue(term, table.partitionKey[0].name, context)
       guard (1...Partition.maxKeyBytes).contains(bytes.count) else { return try key(of: [bytes], context) }
       return PartitionKey(token: context.token(bytes), bytes: bytes)
     }
@@ -41,7 +41,7 @@ extension BoundRestrictions {
     row.reserveCapacity(choices.count)
     for (column, choice) in zip(table.partitionKey, choices) {
       guard case .one(let term) = choice else { preconditionFailure("several values for \(column.name)") }
-      row.append(try keyValue(term, column, context))
+      row.append(try keyValue(term, column.name, context))
     }
     return try key(of: row, context)
   }
@@ -56,10 +56,10 @@ extension BoundRestrictions {
   }
 
   private func keyValue(
-    _ term: BoundTerm, _ column: Column, _ context: borrowing EvaluationContext
+    _ term: BoundTerm, _ name: String, _ context: borrowing EvaluationContext
   ) throws(CQLFailure) -> [UInt8] {
-    guard let bytes = try term.bytes(context, for: column.name) else {
-      throw .invalid("Invalid null value in condition for column \(column.name)")
+    guard let bytes = try term.bytes(context, for: name) else {
+      throw .invalid("Invalid null value in condition for column \(name)")
     }
     return bytes
   }
@@ -68,10 +68,10 @@ extension BoundRestrictions {
     of choice: BoundChoice, _ column: Column, _ context: borrowing EvaluationContext
   ) throws(CQLFailure) -> [[UInt8]] {
     switch choice {
-    case .one(let term): return [try keyValue(term, column, context)]
+    case .one(let term): return [try keyValue(term, column.name, context)]
     case .several(let terms):
       var values: [[UInt8]] = []
-      for term in terms { values.append(try keyValue(term, column, context)) }
+      for term in terms { values.append(try keyValue(term, column.name, context)) }
       return values
     case .listed(let term, let type):
       guard let bytes = try term.bytes(context, for: column.name) else {
@@ -128,7 +128,7 @@ extension BoundRestrictions {
     for (index, step) in steps.enumerated() {
       guard case .choice(.one(let term)) = step else { return nil }
       let column = table.clustering[index]
-      try append(try keyValue(term, column, context), column, to: &bytes)
+      try append(try keyValue(term, column.name, context), column, to: &bytes)
     }
     return bytes
   }
@@ -200,7 +200,7 @@ extension BoundRestrictions {
     switch tuple {
     case .terms(let terms):
       var values: [[UInt8]] = []
-      for (term, column) in zip(terms, columns) { values.append(try keyValue(term, column, context)) }
+      for (term, column) in zip(terms, columns) { values.append(try keyValue(term, column.name, context)) }
       return values
     case .packed(let term, let type):
       guard let bytes = try term.bytes(context, for: columns[0].name) else {
@@ -239,7 +239,7 @@ extension BoundRestrictions {
 
   /// Sorted and disjoint; `[.all]` where the clustering is not restricted; empty where nothing can match.
   func clusteringRanges(_ context: borrowing EvaluationContext) throws(CQLFailure) -> [ClusteringRange] {
-    if steps.isEmpty, slices.isEmpty { return [.all] }
+    if steps.isEmpty, slices.isEmpty { return ClusteringRange.whole }
     let prefixes = try clusteringPrefixes(context)
     if slices.isEmpty { return prefixes.map { ClusteringRange(start: $0, end: $0 + [ClusteringCodec.afterPrefix]) } }
     var bounds: [(BoundSlice, [[UInt8]])] = []
@@ -356,14 +356,15 @@ extension BoundSelect {
     } else {
       scope = .tokens(try restrictions.tokenRanges(context))
     }
-    var plan = SelectPlan(
-      scope: scope, ranges: try restrictions.clusteringRanges(context), isReversed: isReversed,
-      limit: try positive(limit, "LIMIT", context),
-      perPartitionLimit: try positive(perPartitionLimit, "PER PARTITION LIMIT", context),
-      timeout: try timeout(context),
-      filter: restrictions.filters.isEmpty ? RowFilter() : try restrictions.filter(context))
-    if restrictions.usesIndex || nearest != nil { plan.indexed = try IndexPlan(self, plan, context) }
-    return plan
+    let ranges = try restrictions.clusteringRanges(context)
+    let limit = try positive(limit, "LIMIT", context)
+    let perPartitionLimit = try positive(perPartitionLimit, "PER PARTITION LIMIT", context)
+    let timeout = try timeout(context)
+    let filter = restrictions.filters.isEmpty ? RowFilter() : try restrictions.filter(context)
+    let indexed = restrictions.usesIndex || nearest != nil ? try IndexPlan(self, filter, limit: limit, context) : nil
+    return SelectPlan(
+      scope: scope, ranges: ranges, isReversed: isReversed, limit: limit, perPartitionLimit: perPartitionLimit,
+      timeout: timeout, filter: filter, indexed: indexed)
   }
 
   private func positive(

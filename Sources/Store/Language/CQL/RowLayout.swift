@@ -51,7 +51,10 @@ public final class RowLayout: Sendable {
 
   /// Reads what all rows of a partition share. No row is read yet.
   public func begin(_ partition: Partition?, in values: inout RowValues) throws(DecodeError) {
-    if values.places.isEmpty { values.places = [RowValues.Place](repeating: .null, count: collections.count) }
+    if values.places.count != collections.count {
+      values.places.removeAll(keepingCapacity: true)
+      values.places += repeatElement(.null, count: collections.count)
+    }
     if !values.statics.isEmpty { values.statics = Row() }
     guard let partition else { return }
     if !keySlots.isEmpty {

@@ -39,6 +39,11 @@ public struct RowValues {
 
   public init() {}
 
+  /// Whether it holds so little memory that it may be kept for another statement.
+  public var isSmall: Bool {
+    row.bytes.count + statics.bytes.count + assembled.bytes.capacity + 64 * row.spans.capacity < 64 << 10
+  }
+
   public subscript(slot: Int) -> ArraySlice<UInt8>? {
     switch places[slot] {
     case .null: nil

@@ -3,7 +3,6 @@
 import Access
 import Base
 import CQL
-import Coordinator
 import Data
 import Ring
 import Sessions
@@ -16,9 +15,6 @@ extension QueryEngine {
     if counters.began(), options.trace == nil {
       return try run(select, statement, noting(options), values, completion)
     }
-    guard let layout = statement.layout, let columns = statement.resultColumns else {
-      preconditionFailure("a SELECT without columns: \(statement.text)")
-    }
     let context = try context(options, values, writes: false)
     let plan: SelectPlan
     do throws(CQLFailure) { plan = try select.plan(context) } catch { throw QueryFailure(error) }
@@ -30,49 +26,25 @@ extension QueryEngine {
         "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the"
           + " ORDER BY or the IN and sort client side, or disable paging for this query")
     }
-    let seal = pagingSeal(statement, for: select.table)
     let state = try options.pagingState.map { bytes throws(QueryFailure) in
-      try PagingState(bytes, for: select.table, seal)
+      try PagingState(bytes, for: select.table, pagingSeal(statement, for: select.table))
     }
-    let began = clock.now
-    let deadline = timeout.map { min(began + $0, options.deadline ?? .never) } ?? options.deadline
     let request = SelectRequest(
-      select: select, layout: layout, columns: columns, plan: plan, context: context,
-      pageSize: options.pageSize.map { min($0, configuration.maxPageRows) }, state: state, seal: seal,
-      engine: self, receiver: options.receiver, consistency: options.consistency, timeout: timeout, deadline: deadline)
+      statement, select, plan: consume plan, context: consume context, state: state, timeout: timeout, options: options,
+      engine: self)
     request.workload = options.origin?.workload ?? Workload(options.priority)
-    if case .tokens = plan.scope, !statement.readsSystemTable { request.workload.kind = .scan }
-    var read = try source(for: request, isSystem: statement.readsSystemTable, options)
-    if statement.hasAttachments {
-      if !select.table.attachments.masks.isEmpty { request.isMasked = try masks(select, for: options.principal) }
-      if plan.indexed != nil || select.table.viewSource != nil { read = try source(indexed: request, options, read) }
+    if statement.hasAttachments, !select.table.attachments.masks.isEmpty {
+      request.isMasked = try masks(select, for: options.principal)
     }
-    if options.consistency.isSerial, !statement.readsSystemTable, case .partitions(let keys) = plan.scope,
-      keys.count > 1
-    {
-      throw .invalid("SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time")
-    }
-    if statement.readsTraces, !authorizer.isSuperuser(options.principal) {
-      read = Tracer.traces(of: options.principal, read)
-    }
-    let timing = RequestTiming(statement.subject, options, began: began)
-    SelectRun(request, began: began, read: read) { [self] result in
-      if case .failure(let failure) = result {
-        meter.ended(timing, RequestOutcome(failure))
-      } else {
-        meter.ended(timing, .success)
-      }
-      completion(result)
-    }.start()
+    let source = try source(for: request, options.principal)
+    SelectRun(request, began: request.timing.began, source: source, completion: completion).start()
   }
 
-  private func source(
-    for select: SelectRequest, isSystem: Bool, _ options: QueryOptions
-  ) throws(QueryFailure) -> SelectRun.Read {
-    let table = select.select.table
-    let consistency = options.consistency
-    if consistency == .any { throw .invalid("ANY ConsistencyLevel is only supported for writes") }
-    if isSystem {
+  /// Nil if the rows come straight from the table.
+  private func source(for request: SelectRequest, _ principal: Principal) throws(QueryFailure) -> SelectRun.Read? {
+    let table = request.select.table
+    if request.consistency == .any { throw .invalid("ANY ConsistencyLevel is only supported for writes") }
+    if request.statement.readsSystemTable {
       let view = systemView
       return { command, answer in
         do throws(QueryFailure) { answer(.success(try view.read(command, table))) } catch {
@@ -80,39 +52,26 @@ extension QueryEngine {
         }
       }
     }
-    let keyspace = table.keyspace
-    let data = data
-    let trace = options.trace
-    if consistency.isSerial {
-      guard let serial else { throw .server("Serial reads are not available on this node") }
-      return { command, answer in
-        var read = ReadRequest(
-          keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
-        if case .partition = command.scope { return serial.readSerially(read, completion: answer) }
-        // Nothing is decided about several partitions: there Cassandra takes the level for QUORUM.
-        read.consistency = consistency == .serial ? .quorum : .localQuorum
-        data.read(read, completion: answer)
+    if case .tokens = request.plan.scope { request.workload.kind = .scan }
+    if request.consistency.isSerial {
+      guard serial != nil else { throw .server("Serial reads are not available on this node") }
+      if case .partitions(let keys) = request.plan.scope, keys.count > 1 {
+        throw .invalid("SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time")
       }
+    } else {
+      request.timing.trace?.record("Executing read on \(table.keyspace).\(table.name)")
     }
-    trace?.record("Executing read on \(keyspace).\(table.name)")
-    let mayEndAtOnce = options.receiver != nil && trace == nil
-    return { command, answer in
-      var read = ReadRequest(
-        keyspace: keyspace, command: command, consistency: consistency, deadline: select.readDeadline, trace: trace)
-      read.mayEndAtOnce = mayEndAtOnce
-      data.read(read, completion: answer)
-    }
+    let indexed = request.plan.indexed != nil || table.viewSource != nil ? try source(indexed: request) : nil
+    guard request.statement.readsTraces, !authorizer.isSuperuser(principal) else { return indexed }
+    return Tracer.traces(of: principal, indexed ?? request.readTable)
   }
 
   // MARK: - Indexes, views and masks
 
-  /// - Parameter read: reads the table.
-  private func source(
-    indexed request: SelectRequest, _ options: QueryOptions, _ read: @escaping SelectRun.Read
-  ) throws(QueryFailure) -> SelectRun.Read {
+  private func source(indexed request: SelectRequest) throws(QueryFailure) -> SelectRun.Read? {
     let select = request.select
-    guard let path = data as? any IndexPath else { throw .server("Indexes are not available on this node") }
-    let access = IndexAccess(request: request, path: path, readTable: read, trace: options.trace)
+    guard let path = indexPath else { throw .server("Indexes are not available on this node") }
+    let access = IndexAccess(request: request, path: path)
     let rows = select.isAggregate ? .max : min(request.plan.limit ?? .max, request.pageSize.map { $0 + 1 } ?? .max)
     let wanted = min(rows, IndexLookup.maxLimit)
     if let source = select.table.viewSource {
@@ -122,7 +81,7 @@ extension QueryEngine {
     if let nearest = select.nearest, let scorer = request.plan.indexed?.scorer {
       return VectorReads(nearest, scorer, access).read
     }
-    return IndexedReads(access, wanted: wanted)?.read ?? read
+    return IndexedReads(access, wanted: wanted)?.read
   }
 
   /// - Throws: if the statement would let the role find out what a mask hides.

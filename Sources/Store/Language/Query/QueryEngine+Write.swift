@@ -354,11 +354,10 @@ extension QueryEngine {
   ) throws(QueryFailure) {
     try checkSize(mutations)
     guard !mutations.isEmpty else { return completion(.success(QueryResult(.void, warnings: warnings))) }
-    var request = WriteRequest(
+    let request = WriteRequest(
       keyspace: keyspace, mutations: mutations, consistency: options.consistency,
-      kind: mutations.count > 1 ? .unloggedBatch : .simple, trace: options.trace)
-    request.isSparse = options.isSparse
-    request.skipsSync = options.skipsSync
+      kind: mutations.count > 1 ? .unloggedBatch : .simple, trace: options.trace, isSparse: options.isSparse,
+      skipsSync: options.skipsSync)
     options.trace?.record("Determining replicas for mutation")
     var completion = completion
     if let writeWatch { completion = writeWatch.telling(mutations, by: options.principal, completion) }

@@ -20,6 +20,12 @@ public protocol DataPath: AnyObject {
   /// All of it happens, or nothing.
   func write(_ request: LoggedBatchRequest, completion: @escaping (RequestFailure?) -> Void)
   func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void)
+  /// Nil unless this node's replica is enough, and has the answer in memory.
+  func readAtOnce(_ command: ReadCommand, in keyspace: String, at consistency: Consistency) -> ReadResponse?
+}
+
+extension DataPath {
+  public func readAtOnce(_ command: ReadCommand, in keyspace: String, at level: Consistency) -> ReadResponse? { nil }
 }
 
 /// The way to decisions about single partitions.
@@ -128,6 +134,8 @@ public final class QueryEngine {
   let data: any DataPath
   /// Nil where nothing decides.
   let serial: (any SerialPath)?
+  let indexPath: (any IndexPath)?
+  var spareRow: RowBuffer?
   let authorizer: Authorizer
   let clock: any Clock
   let random: () -> UInt64
@@ -149,6 +157,7 @@ public final class QueryEngine {
     self.metadata = metadata
     self.data = data
     serial = data as? any SerialPath
+    indexPath = data as? any IndexPath
     self.authorizer = authorizer
     self.clock = clock
     meter = RequestMeter(clock: clock)

@@ -59,7 +59,7 @@ struct RequestTiming {
 
 extension RequestTiming {
   @inline(__always)
-  init(_ subject: RequestSubject, _ options: QueryOptions, began: Instant) {
+  init(_ subject: RequestSubject, _ options: borrowing QueryOptions, began: Instant) {
     self.init(subject: subject, trace: options.trace, began: began, client: options.origin.map { Int($0.totalsIndex) })
   }
 }

@@ -1,4 +1,4 @@
-// The inputs of one execution of a SELECT, and the errors and warnings that its limits produce.
+// The inputs of one execution of a SELECT, its reads of the table, and the errors and warnings that its limits produce.
 
 import Base
 import CQL
@@ -11,6 +11,9 @@ import World
 
 /// What an execution needs from outside. It is large, and several hold it: one object costs less than its copies.
 final class SelectRequest {
+  typealias Answer = (Result<ReadResponse, RequestFailure>) -> Void
+
+  let statement: PreparedStatement
   let select: BoundSelect
   let layout: RowLayout
   let columns: ResultColumns
@@ -18,7 +21,7 @@ final class SelectRequest {
   let context: EvaluationContext
   let pageSize: Int?
   let state: PagingState?
-  let seal: PagingSeal
+  let timing: RequestTiming
   let engine: QueryEngine
   let receiver: (any ResultReceiver)?
   let consistency: Consistency
@@ -35,24 +38,55 @@ final class SelectRequest {
   var matchedRows = 0
 
   init(
-    select: BoundSelect, layout: RowLayout, columns: ResultColumns, plan: SelectPlan, context: EvaluationContext,
-    pageSize: Int?, state: PagingState?, seal: PagingSeal, engine: QueryEngine, receiver: (any ResultReceiver)?,
-    consistency: Consistency, timeout: Duration?, deadline: Instant?
+    _ statement: PreparedStatement, _ select: BoundSelect, plan: SelectPlan, context: EvaluationContext,
+    state: PagingState?, timeout: Duration?, options: borrowing QueryOptions, engine: QueryEngine
   ) {
+    guard let layout = statement.layout, let columns = statement.resultColumns else {
+      preconditionFailure("a SELECT without columns: \(statement.text)")
+    }
+    self.statement = statement
     self.select = select
     self.layout = layout
     self.columns = columns
     self.plan = plan
     self.context = context
-    self.pageSize = pageSize
     self.state = state
-    self.seal = seal
     self.engine = engine
-    self.receiver = receiver
-    self.consistency = consistency
+    pageSize = options.pageSize.map { min($0, engine.configuration.maxPageRows) }
+    receiver = options.receiver
+    consistency = options.consistency
+    let began = engine.clock.now
+    timing = RequestTiming(statement.subject, options, began: began)
     ownTimeout = timeout
-    fixedDeadline = deadline
-    readDeadline = deadline
+    let deadline = options.deadline
+    fixedDeadline = timeout.map { min(began + $0, deadline ?? .never) } ?? deadline
+    readDeadline = fixedDeadline
+  }
+
+  func readTable(_ command: ReadCommand, _ answer: @escaping Answer) {
+    if let response = readAtOnce(command) { answer(.success(response)) } else { askReplicas(command, answer) }
+  }
+
+  /// Nil unless this node can answer by itself, and now. The services expect no answer within their call.
+  func readAtOnce(_ command: ReadCommand) -> ReadResponse? {
+    guard receiver != nil, timing.trace == nil, !consistency.isSerial else { return nil }
+    return engine.data.readAtOnce(command, in: select.table.keyspace, at: consistency)
+  }
+
+  func askReplicas(_ command: ReadCommand, _ answer: @escaping Answer) {
+    var read = ReadRequest(
+      keyspace: select.table.keyspace, command: command, consistency: consistency, deadline: readDeadline,
+      trace: timing.trace)
+    if consistency.isSerial, case .partition = command.scope, let serial = engine.serial {
+      return serial.readSerially(read, completion: answer)
+    }
+    read.consistency = scanConsistency
+    engine.data.read(read, completion: answer)
+  }
+
+  /// Nothing is decided about several partitions: there Cassandra takes a serial level for a quorum.
+  var scanConsistency: Consistency {
+    consistency == .serial ? .quorum : consistency == .localSerial ? .localQuorum : consistency
   }
 
   /// Whether it reads few rows at a time, so that others wait less. Between datacenters, round trips are too slow.

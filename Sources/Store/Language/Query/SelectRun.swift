@@ -17,8 +17,13 @@ import Data
 import Sessions
 import World
 
+/// The memory in which rows are taken apart. One run after another borrows the engine's.
+final class RowBuffer {
+  var values = RowValues()
+}
+
 final class SelectRun {
-  typealias Read = (ReadCommand, @escaping (Result<ReadResponse, RequestFailure>) -> Void) -> Void
+  typealias Read = (ReadCommand, @escaping SelectRequest.Answer) -> Void
 
   /// Rows one read may bring: what a node holds of a scan at a time.
   static let maxRowsARead = 5_000
@@ -35,8 +40,9 @@ final class SelectRun {
   static let maxPageBytes = 4 << 20
 
   private let request: SelectRequest
-  private let read: Read
-  private let completion: (Result<QueryResult, QueryFailure>) -> Void
+  /// Nil if the rows come straight from the table.
+  private let source: Read?
+  private let completion: QueryCompletion
 
   private let keys: [PartitionKey]
   private let tokenRanges: [TokenRange]
@@ -44,7 +50,10 @@ final class SelectRun {
   private var target = 0
   /// The last row that was looked at.
   private var cursor: ReadCursor?
-  private var output: RowOutput
+  private var rows: ResultRows
+  /// Nil if columns are shown as they are.
+  private let computed: ComputedRows?
+  private var heldBytes: Int { rows.cells.count + (computed?.waitingBytes ?? 0) }
   private var pageLeft: Int
   private var limitLeft: Int
   /// The partition whose rows are being counted, and how many more of them may be shown.
@@ -103,12 +112,9 @@ final class SelectRun {
   /// Held from when the result is large.
   private var room: ResultBudget.Room?
 
-  init(
-    _ request: SelectRequest, began: Instant, read: @escaping Read,
-    completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
+  init(_ request: SelectRequest, began: Instant, source: Read?, completion: @escaping QueryCompletion) {
     self.request = request
-    self.read = read
+    self.source = source
     self.completion = completion
     stopwatch = Stopwatch(start: began)
     let select = request.select
@@ -120,23 +126,23 @@ final class SelectRun {
       keys = []
       tokenRanges = ranges
     }
-    output = RowOutput(request)
+    rows = ResultRows(columns: request.columns)
+    computed = select.plainSlots == nil || request.isMasked ? ComputedRows(request) : nil
     isGrouped = !select.groupBy.isEmpty
     let isOneRow = select.isAggregate && !isGrouped
     isPaged = request.pageSize != nil && !isOneRow && !select.isSorted
     pageLeft = isPaged ? request.pageSize ?? .max : .max
-    // What has to be sorted is limited then (`RowOutput`).
+    // What has to be sorted is limited then (`ComputedRows`).
     let limit = isOneRow || select.isSorted ? nil : request.plan.limit
     limitLeft = request.state?.limit ?? limit ?? .max
     perPartitionLimit = select.isDistinct ? 1 : request.plan.perPartitionLimit ?? .max
     partitionLeft = perPartitionLimit
     let arePartitionsSmall = select.table.clustering.isEmpty || (perPartitionLimit <= 10 && !isGrouped)
     window = keys.count > 1 && arePartitionsSmall ? Self.maxReadsAtOnce : 1
-    resume(request.state)
+    if let state = request.state { resume(state) }
   }
 
-  private func resume(_ state: PagingState?) {
-    guard let state else { return }
+  private func resume(_ state: PagingState) {
     cursor = state.cursor
     if state.cursor.clustering != nil {
       countedKey = state.cursor.key
@@ -164,9 +170,8 @@ final class SelectRun {
     isProceeding = true
     defer { isProceeding = false }
     while !isDone {
-      if let result = answer {
-        answer = nil
-        consume(result)
+      if let result = answer.take() {
+        do throws(RequestFailure) { consume(try result.get()) } catch { readFailed(error) }
       } else if isWaiting || !ask() {
         return
       }
@@ -180,14 +185,18 @@ final class SelectRun {
       return false
     }
     guard answerCount == 0 || hasTimeLeft(), takesTurn() else { return false }
-    askAhead()
-    if let result = ahead.removeValue(forKey: target) {
-      answer = result
+    if window > 1 {
+      askAhead()
+      answer = ahead.removeValue(forKey: target)
+      if answer != nil || awaited.contains(target) { return answer != nil }
+    }
+    let command = command(for: target)
+    if source == nil, let response = request.readAtOnce(command) {
+      consume(response)
       return true
     }
-    if awaited.contains(target) { return false }
     isWaiting = true
-    read(command(for: target)) { [self] result in
+    (source ?? request.askReplicas)(command) { [self] result in
       isWaiting = false
       answer = result
       proceed()
@@ -196,8 +205,8 @@ final class SelectRun {
   }
 
   private func askAhead() {
-    guard window > 1, target < keys.count else { return }
     let end = min(keys.count, target + window)
+    let read = source ?? request.readTable
     for index in max(nextAhead, target)..<max(nextAhead, target, end) {
       awaited.insert(index)
       read(command(for: index)) { [self] result in
@@ -211,15 +220,15 @@ final class SelectRun {
   }
 
   private func command(for target: Int) -> ReadCommand {
-    let plan = request.plan
+    let isReversed = request.plan.isReversed
     let table = request.select.table
-    var ranges = plan.ranges
+    var ranges = request.plan.ranges
     let scope: ReadCommand.Scope
     if target < keys.count {
       let key = keys[target]
       scope = .partition(key)
       if let cursor, cursor.key == key, let clustering = cursor.clustering {
-        ranges = ClusteringRange.rest(of: ranges, behind: clustering, isReversed: plan.isReversed)
+        ranges = ClusteringRange.rest(of: ranges, behind: clustering, isReversed: isReversed)
       }
     } else {
       let range = tokenRanges[target - keys.count]
@@ -227,14 +236,14 @@ final class SelectRun {
       if partitionLeft == 0, after?.key == countedKey { after?.clustering = nil }
       scope = .range(range, after: after)
     }
-    let isFiltered = !plan.filter.isEmpty || hasHiddenRows
+    let isFiltered = !request.plan.filter.isEmpty || hasHiddenRows
     let isPlain = !isFiltered && !request.select.isAggregate
     let readsWholePartitions = isFiltered || (isGrouped && !request.select.isDistinct)
     askedRows = rowLimit(isPlain: isPlain)
     if askedRows > Self.maxRowsAContendedRead, request.takesShortSteps { askedRows = Self.maxRowsAContendedRead }
     askedRows = max(askedRows, minRows)
     return ReadCommand(
-      table: table.id, incarnation: table.incarnation, scope: scope, ranges: ranges, isReversed: plan.isReversed,
+      table: table.id, incarnation: table.incarnation, scope: scope, ranges: ranges, isReversed: isReversed,
       wantsStatics: request.select.wantsStatics, rowLimit: askedRows,
       rowLimitPerPartition: readsWholePartitions ? .max : max(perPartitionLimit, minRowsPerPartition),
       columns: request.select.readColumns, nowInSeconds: request.context.nowInSeconds,
@@ -260,20 +269,17 @@ final class SelectRun {
 
   // MARK: - Rows
 
-  private func consume(_ result: Result<ReadResponse, RequestFailure>) {
-    let response: ReadResponse
-    switch result {
-    case .failure(let failure): return readFailed(failure)
-    case .success(let found): response = found
-    }
+  private func consume(_ response: ReadResponse) {
     answerCount += 1
     rowsAFilteredRead = min(2 * rowsAFilteredRead, Self.maxRowsARead)
     do {
       let end = response.hasMore ? response.end(isReversed: request.plan.isReversed) : nil
       let before = cursor
-      var values = RowValues()
+      let buffer = request.engine.spareRow.take() ?? RowBuffer()
+      defer { if buffer.values.isSmall { request.engine.spareRow = buffer } }
       for partition in response.partitions {
-        let isWhole = try consume(partition, isCut: end?.key == partition.key && end?.clustering != nil, &values)
+        let isCut = end?.key == partition.key && end?.clustering != nil
+        let isWhole = try consume(partition, isCut: isCut, &buffer.values)
         if isDone || !isWhole { return }
         if cursor?.key != partition.key { cursor = ReadCursor(key: partition.key, clustering: nil) }
       }
@@ -333,7 +339,10 @@ final class SelectRun {
     let knewHiddenRows = hasHiddenRows
     let start = cursor
     let entries = request.plan.isReversed ? partition.entries.reversed() : partition.entries
-    output.expect(entries, maxRows: min(partitionLeft, limitLeft, pageLeft))
+    if rows.cells.isEmpty, !entries.isEmpty {
+      let rowBytes = entries[entries.count - 1].byteCount + 8 * rows.columns.count
+      rows.cells.reserve(min(min(entries.count, partitionLeft, limitLeft, pageLeft) * rowBytes, 64 << 10))
+    }
     /// Whether the cursor is in the partition.
     var isWithin = false
     for entry in entries where entry.kind == .row {
@@ -393,13 +402,18 @@ final class SelectRun {
     guard request.plan.filter.isEmpty || request.plan.filter.matches(values) else { return }
     hasNewRows = true
     request.matchedRows += 1
-    if isGrouped {
-      if try output.isOfOpenGroup(values) { return try output.add(values) }
+    if isGrouped, let computed {
+      if try computed.isOfOpenGroup(values) { return try computed.add(values, to: &rows) }
       try endGroup()
       if isDone || partitionLeft == 0 { return }
     }
     guard pageLeft > 0 else { return finish(hasMore: true) }
-    try output.add(values)
+    if let computed {
+      try computed.add(values, to: &rows)
+    } else if let slots = request.select.plainSlots {
+      values.write(slots, to: &rows.cells)
+      rows.rowCount += 1
+    }
     hasOpenGroup = isGrouped
     if !isGrouped { try countShown() }
     // DISTINCT reads one row of each partition.
@@ -408,7 +422,7 @@ final class SelectRun {
 
   /// No more rows come for the group that is open, if there is one.
   private func endGroup() throws(QueryFailure) {
-    guard isGrouped, try output.endGroup() else { return }
+    guard isGrouped, try computed?.endGroup(into: &rows) == true else { return }
     hasOpenGroup = false
     try countShown()
   }
@@ -419,8 +433,8 @@ final class SelectRun {
     if limitLeft != .max { limitLeft -= 1 }
     if pageLeft != .max { pageLeft -= 1 }
     if limitLeft == 0 { return finish(hasMore: false) }
-    guard output.byteCount > Self.maxPageBytes else { return }
-    if output.byteCount > Self.maxResultBytes {
+    guard heldBytes > Self.maxPageBytes else { return }
+    if heldBytes > Self.maxResultBytes {
       let advice = isPaged ? "select fewer columns" : "use paging"
       throw .invalid(
         "The result is larger than \(Self.maxResultBytes) bytes, the maximum for one frame: \(advice)")
@@ -530,8 +544,8 @@ final class SelectRun {
 
   /// - Returns: false if a large result finds no room. Then another run takes over.
   private func reserveRoom(adding moreBytes: Int) -> Bool {
-    guard output.byteCount > ResultBudget.largeBytes, let budget = request.engine.resultBudget else { return true }
-    let bytes = output.byteCount + moreBytes
+    guard heldBytes > ResultBudget.largeBytes, let budget = request.engine.resultBudget else { return true }
+    let bytes = heldBytes + moreBytes
     if room == nil { room = budget.room(of: bytes, for: request.receiver) }
     if room?.holds(bytes) == true { return true }
     startAgain(budget)
@@ -547,9 +561,9 @@ final class SelectRun {
   /// Lets go of what was read and reads it anew when there is room: for more of it, if this room was too small.
   private func startAgain(_ budget: ResultBudget) {
     isDone = true
-    let bytes = output.byteCount * (room == nil ? 1 : 2) + ResultBudget.stepBytes
+    let bytes = heldBytes * (room == nil ? 1 : 2) + ResultBudget.stepBytes
     let now = exactNow
-    let next = SelectRun(request, began: now, read: read, completion: completion)
+    let next = SelectRun(request, began: now, source: source, completion: completion)
     next.stopwatch.pause(at: now)
     request.readDeadline = request.fixedDeadline
     budget.wait(request.receiver, for: bytes) { next.start(in: $0) }
@@ -559,34 +573,35 @@ final class SelectRun {
 
   private func fail(_ failure: QueryFailure) {
     isDone = true
+    request.engine.meter.ended(request.timing, RequestOutcome(failure))
     completion(.failure(failure))
   }
 
   private func finish(hasMore: Bool) {
     guard reserveRoom(adding: 0) else { return }
     isDone = true
-    var rows: ResultRows
-    do throws(QueryFailure) { rows = try output.finish() } catch { return completion(.failure(error)) }
+    do throws(QueryFailure) { try computed?.finish(into: &rows) } catch { return fail(error) }
     if let alone { cursor = alone.start }
     if !hasMore, hasOpenGroup, limitLeft != .max { limitLeft -= 1 }
-    if isPaged, hasMore || promisesEmptyPage(after: rows), var cursor {
+    if isPaged, hasMore || promisesEmptyPage, var cursor {
       // Rows of a later partition were met: the cursor's has no more.
       if partitionLeft == 0 || cursor.key != countedKey { cursor.clustering = nil }
       let state = PagingState(
         table: request.select.table.id, cursor: cursor, limit: limitLeft == .max ? nil : limitLeft,
         perPartitionLimit: partitionLeft == .max || cursor.clustering == nil ? nil : partitionLeft,
         hasLiveRow: cursor.clustering != nil && hasLiveRow)
-      rows.pagingState = state.encoded(request.seal)
+      rows.pagingState = state.encoded(request.engine.pagingSeal(request.statement, for: request.select.table))
     }
     var warnings = aggregationWarnings
     if tombstones > 0, let warning = request.warning(liveRows: liveRows, tombstones: tombstones) {
       warnings.append(warning)
     }
+    request.engine.meter.ended(request.timing, .success)
     completion(.success(QueryResult(.rows(rows), warnings: warnings)))
   }
 
   /// Cassandra makes an exception where the last partition that was named can have no further row.
-  private func promisesEmptyPage(after rows: ResultRows) -> Bool {
+  private var promisesEmptyPage: Bool {
     guard rows.rowCount == request.pageSize, request.receiver != nil, limitLeft > 0 else { return false }
     guard let last = keys.last, countedKey == last else { return true }
     return !request.select.table.clustering.isEmpty && hasLiveRow && partitionLeft > 0

@@ -55,29 +55,32 @@ public enum EntryCodec {
   public static func encode(_ row: Row) -> [UInt8] {
     var writer = ByteWriter(reserving: row.estimatedEncodedBytes)
     let base = row.liveness?.timestampMicroseconds ?? row.spans.first?.timestampMicroseconds ?? 0
-    encodeHead(of: row, base: base, to: &writer)
+    encodeHead(row.liveness, row.deletion, row.collectionDeletions, base: base, to: &writer)
     writer.count(row.spans.count)
     for cell in row.spans { encode(cell, in: row.bytes, base: base, to: &writer) }
     return writer.take()
   }
 
   @inline(__always)
-  static func encodeHead(of row: Row, base: Int64, to writer: inout ByteWriter) {
+  static func encodeHead(
+    _ liveness: Liveness?, _ deletion: Deletion?, _ collectionDeletions: [CollectionDeletion], base: Int64,
+    to writer: inout ByteWriter
+  ) {
     var flags: UInt8 = 0
-    if row.liveness != nil { flags |= RowFlag.liveness }
-    if let liveness = row.liveness, liveness.ttlSeconds > 0 { flags |= RowFlag.expiringLiveness }
-    if row.deletion != nil { flags |= RowFlag.deletion }
-    if !row.collectionDeletions.isEmpty { flags |= RowFlag.collectionDeletions }
+    if liveness != nil { flags |= RowFlag.liveness }
+    if let liveness, liveness.ttlSeconds > 0 { flags |= RowFlag.expiringLiveness }
+    if deletion != nil { flags |= RowFlag.deletion }
+    if !collectionDeletions.isEmpty { flags |= RowFlag.collectionDeletions }
     writer.uint8(flags)
     writer.int64(base)
-    if let liveness = row.liveness, liveness.ttlSeconds > 0 {
+    if let liveness, liveness.ttlSeconds > 0 {
       writer.varint(UInt64(liveness.ttlSeconds))
       writer.signedVarint(liveness.expirySeconds)
     }
-    if let deletion = row.deletion { encode(deletion, to: &writer) }
-    if !row.collectionDeletions.isEmpty {
-      writer.count(row.collectionDeletions.count)
-      for part in row.collectionDeletions {
+    if let deletion { encode(deletion, to: &writer) }
+    if !collectionDeletions.isEmpty {
+      writer.count(collectionDeletions.count)
+      for part in collectionDeletions {
         writer.varint(UInt64(part.column))
         encode(part.deletion, to: &writer)
       }

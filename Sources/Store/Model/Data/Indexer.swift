@@ -162,14 +162,13 @@ public final class Indexer: Sendable {
     return values.count == view.partitionKey.count + view.clustering.count ? ViewPlace.of(values, in: view) : nil
   }
 
-  /// The row with a cell for each column of the table's key, as a view's readers need it.
-  public func addingKeyCells(to row: Row, _ key: PartitionKey, _ clustering: [UInt8]) -> Row {
-    var result = row
-    for column in table.partitionKey + table.clustering {
-      let value = value(of: column, in: row, key, clustering)
-      result.append(Cell(column: column.id, timestampMicroseconds: 0, value: value))
+  /// Gives the row a cell for each column of the table's key, as a view's readers need it.
+  public func addKeyCells(to row: inout Row, _ key: PartitionKey, _ clustering: [UInt8]) {
+    guard case .view(_, let columns) = source else { return }
+    for column in columns where column.isKey {
+      let value = value(of: column, in: row, key, clustering).map { row.store($0) }
+      let cell = CellSpan(column: column.id, timestampMicroseconds: 0, value: value)
+      row.spans.insert(cell, at: row.spans.partitionPoint { $0.column < cell.column })
     }
-    result.normalize()
-    return result
   }
 }

@@ -4,8 +4,9 @@ import Base
 
 public enum PartitionKeyCodec {
   /// The key's bytes; nil when a value or the whole is longer than 65,535 bytes.
-  public static func encode(_ values: [[UInt8]]) -> [UInt8]? {
-    if values.count == 1 { return values[0].count <= Partition.maxKeyBytes ? values[0] : nil }
+  @inlinable
+  public static func encode(_ values: some Collection<[UInt8]>) -> [UInt8]? {
+    if values.count == 1, let value = values.first { return value.count <= Partition.maxKeyBytes ? value : nil }
     var writer = ByteWriter()
     for value in values {
       guard let length = UInt16(exactly: value.count) else { return nil }

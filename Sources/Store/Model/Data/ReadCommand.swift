@@ -16,6 +16,8 @@ public struct ClusteringRange: Hashable, Sendable {
   public init(row clustering: [UInt8]) { self.init(start: clustering, end: clustering + [ClusteringCodec.afterPrefix]) }
 
   public static let all = ClusteringRange(start: [], end: [])
+  /// One array for most commands and cached answers, which so stays in the processor's cache.
+  public static let whole = [all]
 
   var byteCount: Int { MemoryLayout<Self>.size + start.count + end.count }
 
@@ -95,23 +97,19 @@ public struct ReadCommand: ByteCodable, Equatable, Sendable {
   public var isMajorityRead = false
   /// Sent last, where older nodes ignore it. So it stays nil in a command that is part of another message.
   public var workload: Workload?
+}
 
+extension ReadCommand {
+  // The struct's own initialiser makes it in place. One that assigns each property makes a copy.
   public init(
-    table: UUID, incarnation: UInt32, scope: Scope, ranges: [ClusteringRange] = [.all], isReversed: Bool = false,
-    wantsStatics: Bool = true, rowLimit: Int = .max, rowLimitPerPartition: Int = .max, columns: [UInt16]? = nil,
-    nowInSeconds: Int64, workload: Workload? = nil
+    table: UUID, incarnation: UInt32, scope: Scope, ranges: [ClusteringRange] = ClusteringRange.whole,
+    isReversed: Bool = false, wantsStatics: Bool = true, rowLimit: Int = .max, rowLimitPerPartition: Int = .max,
+    columns: [UInt16]? = nil, nowInSeconds: Int64, workload: Workload? = nil
   ) {
-    self.table = table
-    self.incarnation = incarnation
-    self.scope = scope
-    self.ranges = ranges
-    self.isReversed = isReversed
-    self.wantsStatics = wantsStatics
-    self.rowLimit = rowLimit
-    self.rowLimitPerPartition = rowLimitPerPartition
-    self.columns = columns
-    self.nowInSeconds = nowInSeconds
-    self.workload = workload
+    self.init(
+      table: table, incarnation: incarnation, scope: scope, ranges: ranges, isReversed: isReversed,
+      wantsStatics: wantsStatics, rowLimit: rowLimit, rowLimitPerPartition: rowLimitPerPartition, columns: columns,
+      nowInSeconds: nowInSeconds, isMajorityRead: false, workload: workload)
   }
 
   /// What is left of it behind the end of an answer that has more.

@@ -17,7 +17,7 @@ public struct UniformRowWriter {
     writer = ByteWriter(reserving: bytes)
     self.timestampMicroseconds = timestampMicroseconds
     hasLiveness = liveness != nil
-    EntryCodec.encodeHead(of: Row(liveness: liveness), base: timestampMicroseconds, to: &writer)
+    EntryCodec.encodeHead(liveness, nil, [], base: timestampMicroseconds, to: &writer)
     countOffset = writer.count
     writer.uint8(0)
   }

@@ -13,17 +13,17 @@ public enum ViewPlace {
   /// - Parameter values: of the view's primary key.
   static func of(_ values: [[UInt8]], in view: Table) -> ReadCursor {
     let count = view.partitionKey.count
-    return ReadCursor(key: key(Array(values[..<count])), clustering: clustering(Array(values[count...]), view))
+    return ReadCursor(key: key(values[..<count]), clustering: clustering(values[count...], view))
   }
 
-  private static func key(_ values: [[UInt8]]) -> PartitionKey {
+  private static func key(_ values: ArraySlice<[UInt8]>) -> PartitionKey {
     guard let bytes = PartitionKeyCodec.encode(values) else {
       return PartitionKey(token: Murmur3.token(of: values.flatMap(\.self)), bytes: digest(values))
     }
     return PartitionKey(token: bytes.isEmpty ? .min : Murmur3.token(of: bytes), bytes: bytes)
   }
 
-  private static func clustering(_ values: [[UInt8]], _ view: Table) -> [UInt8] {
+  private static func clustering(_ values: ArraySlice<[UInt8]>, _ view: Table) -> [UInt8] {
     var ordered: [UInt8] = []
     let isEncoded = zip(view.clustering, values).allSatisfy { column, value in
       (try? ClusteringCodec.encode(value, type: column.type, isDescending: column.isDescending, to: &ordered)) != nil
@@ -32,7 +32,7 @@ public enum ViewPlace {
     return Array(ordered.prefix(maxOrderedBytes)) + [0] + digest(values)
   }
 
-  private static func digest(_ values: [[UInt8]]) -> [UInt8] {
+  private static func digest(_ values: ArraySlice<[UInt8]>) -> [UInt8] {
     var writer = ByteWriter()
     for value in values { writer.lengthPrefixed(value) }
     return SHA256.digest(writer.take())

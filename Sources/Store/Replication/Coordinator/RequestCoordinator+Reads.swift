@@ -8,13 +8,26 @@ import Ring
 extension RequestCoordinator {
   /// Reads one partition, or a range of tokens part by part until the command's limit is met.
   public func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void) {
-    if sums.beganRead(), case .partition(let key) = request.command.scope {
-      busiestPartitions.note(request.command.table, key, weight: Counters.sampledOneOf)
-    }
+    count(request.command)
     guard inFlight < configuration.maxInFlight else {
       return completion(.failure(.overloaded("\(inFlight) requests are in flight on this node; retry later")))
     }
     begin(request, completion: completion)
+  }
+
+  /// Nil unless this node's replica is enough, and has the answer in memory.
+  public func readAtOnce(_ command: ReadCommand, in keyspace: String, at consistency: Consistency) -> ReadResponse? {
+    guard case .partition(let key) = command.scope, inFlight < configuration.maxInFlight,
+      let map = topology.replicaMap(keyspace: keyspace), isOwnReplicaEnough(map, for: key.token, consistency),
+      let response = transport.readAtOnce(command)
+    else { return nil }
+    count(command)
+    return response
+  }
+
+  private func count(_ command: ReadCommand) {
+    guard sums.beganRead(), case .partition(let key) = command.scope else { return }
+    busiestPartitions.note(command.table, key, weight: Counters.sampledOneOf)
   }
 
   private func begin(
@@ -24,14 +37,7 @@ extension RequestCoordinator {
       return completion(.failure(.unknownKeyspace(request.keyspace)))
     }
     switch request.command.scope {
-    case .partition(let key):
-      let replicas = map.replicas(of: key.token)
-      if request.mayEndAtOnce, isOwnReplicaEnough(map, replicas, request.consistency),
-        let response = transport.readAtOnce(request.command)
-      {
-        return completion(.success(response))
-      }
-      start(request, map, replicas, tries, completion: completion)
+    case .partition(let key): start(request, map, map.replicas(of: key.token), tries, completion: completion)
     case .range(let range, let cursor):
       let first = cursor.map { max(range.first, $0.key.token) } ?? range.first
       guard first <= range.last else { return completion(.success(ReadResponse(partitions: [], hasMore: false))) }
@@ -46,14 +52,15 @@ extension RequestCoordinator {
   }
 
   /// Whether `start` would ask this node, and need no other answer.
-  private func isOwnReplicaEnough(_ map: ReplicaMap, _ indices: [Int], _ consistency: Consistency) -> Bool {
+  private func isOwnReplicaEnough(_ map: ReplicaMap, for token: Token, _ consistency: Consistency) -> Bool {
     let requirement = map.requirement(consistency, local: localDatacenter(map))
     let own = topology.localHostID
     guard requirement.total == 1, requirement.each.isEmpty, !avoided.contains(own), !behind.contains(own) else {
       return false
     }
-    return topology.isAlive(own)
-      && indices.contains { map.members[$0].hostID == own && requirement.counts(map.datacenterOf[$0]) }
+    return map.replicas(of: token).contains {
+      map.members[$0].hostID == own && requirement.counts(map.datacenterOf[$0])
+    }
   }
 
   /// The nearest first: the local copy, which costs no message, then this datacenter's, then the others, dead ones left

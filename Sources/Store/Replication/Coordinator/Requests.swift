@@ -18,16 +18,16 @@ public struct WriteRequest {
   public var skipsSync = false
   /// When the mutations were made; nil: now.
   var date: WriteDate?
+}
 
+extension WriteRequest {
   public init(
     keyspace: String, mutations: [Mutation], consistency: Consistency, kind: WriteKind = .simple,
-    trace: RequestTrace? = nil
+    trace: RequestTrace? = nil, isSparse: Bool = false, skipsSync: Bool = false
   ) {
-    self.keyspace = keyspace
-    self.mutations = mutations
-    self.consistency = consistency
-    self.kind = kind
-    self.trace = trace
+    self.init(
+      keyspace: keyspace, mutations: mutations, consistency: consistency, kind: kind, trace: trace, isSparse: isSparse,
+      skipsSync: skipsSync, date: nil)
   }
 }
 
@@ -41,8 +41,6 @@ public struct ReadRequest {
   /// Where it may not take as long as others.
   public var deadline: Instant?
   public var trace: RequestTrace?
-  /// Whether it may succeed within the call, if this node's replica is enough and has the answer in memory.
-  public var mayEndAtOnce = false
 
   public init(
     keyspace: String, command: ReadCommand, consistency: Consistency, asksAll: Bool = false, deadline: Instant? = nil,

@@ -50,7 +50,7 @@ public struct WriteCore: Core {
 
   /// What counts towards one requirement.
   struct Tally {
-    let requirement: Requirement
+    private(set) var requirement = Requirement(total: 0)
     /// Acknowledgements.
     var received = 0
     /// Answers that are awaited.
@@ -58,9 +58,10 @@ public struct WriteCore: Core {
     /// EACH_QUORUM: the same for each of the requirement's shares, in their order.
     var shares: [(received: Int, waiting: Int)] = []
 
-    init(_ requirement: Requirement) {
+    mutating func begin(_ requirement: Requirement) {
       self.requirement = requirement
-      if !requirement.each.isEmpty { shares = requirement.each.map { _ in (0, 0) } }
+      (received, awaited) = (0, 0)
+      if !shares.isEmpty || !requirement.each.isEmpty { shares = requirement.each.map { _ in (0, 0) } }
     }
 
     private func share(_ datacenter: Int) -> Int? {
@@ -109,21 +110,22 @@ public struct WriteCore: Core {
 
   struct Part {
     /// The replicas' answers; while the ring changes, those of the replicas before the change.
-    var now: Tally
+    var now = Tally()
     /// The answers of those behind it.
     var next: Tally?
     var failed: [FailedReplica] = []
-    var waiting: [Waiting]
+    var waiting: [Waiting] = []
     /// Hints that are to be kept and may count (ANY).
     var hints = 0
 
-    /// - Parameter room: an empty array, whose capacity is used.
-    init(_ requirement: Requirement, _ next: Requirement?, _ replicas: [ReplicaState], room: consuming [Waiting] = []) {
-      // Filled before they are stored, or the compiler copies the array.
-      var waiting = consume room
-      var now = Tally(requirement)
-      var next = next.map(Tally.init)
-      waiting.reserveCapacity(replicas.count)
+    /// It may have served an earlier write, whose memory it then reuses.
+    mutating func begin(_ requirement: Requirement, _ nextRequirement: Requirement?, _ replicas: [ReplicaState]) {
+      now.begin(requirement)
+      if next != nil || nextRequirement != nil { next = nextRequirement.map { _ in Tally() } }
+      if let nextRequirement { next?.begin(nextRequirement) }
+      if !failed.isEmpty { failed = [] }
+      precondition(waiting.isEmpty, "an earlier write still waits for \(waiting)")
+      hints = 0
       for replica in replicas where replica.isAlive {
         waiting.append(
           Waiting(
@@ -131,9 +133,6 @@ public struct WriteCore: Core {
         if replica.isNow { now.wait(for: replica.datacenter) }
         if replica.isNext { next?.wait(for: replica.datacenter) }
       }
-      self.waiting = waiting
-      self.now = now
-      self.next = next
     }
 
     var isDone: Bool { now.isDone && next?.isDone ?? true }
@@ -224,7 +223,9 @@ public struct WriteCore: Core {
     parts: [[ReplicaState]], requirement: Requirement, next: Requirement? = nil, consistency: Consistency
   ) -> RequestFailure? {
     for replicas in parts {
-      if let failure = Part(requirement, next, replicas).unavailable(consistency) { return failure }
+      var part = Part()
+      part.begin(requirement, next, replicas)
+      if let failure = part.unavailable(consistency) { return failure }
     }
     return nil
   }
@@ -239,21 +240,17 @@ public struct WriteCore: Core {
     consistency: Consistency, kind: WriteKind, now: Instant, into directives: inout [Directive]
   ) {
     defer { assertInvariants() }
-    var pending = Pending(parts: spareParts.popLast() ?? [], consistency: consistency, kind: kind, outstanding: 0)
-    var room: [Waiting] = []
-    if !pending.parts.isEmpty {
-      swap(&room, &pending.parts[0].waiting)
-      pending.parts.removeLast()
-    }
-    for replicas in parts {
-      let part = Part(requirement, next, replicas, room: exchange(&room, with: []))
-      if let failure = part.unavailable(consistency) {
+    var pending = Pending(parts: [], consistency: consistency, kind: kind, outstanding: 0)
+    if !parts.isEmpty, let spare = spareParts.popLast() { pending.parts = spare }
+    for part in parts.indices {
+      if part == pending.parts.count { pending.parts.append(Part()) }
+      pending.parts[part].begin(requirement, next, parts[part])
+      if let failure = pending.parts[part].unavailable(consistency) {
         directives.append(.finish(request: request, failure))
         directives.append(.forget(request: request))
         return
       }
-      pending.outstanding += part.waiting.count
-      pending.parts.append(part)
+      pending.outstanding += pending.parts[part].waiting.count
     }
     requests[SerialKey(request)] = pending
     deadlines.add(request, at: now + timeout)

@@ -30,6 +30,11 @@ public final class LocalReplica {
     }
   }
 
+  /// An array would wrap a bare closure in another.
+  private struct Waiter {
+    let done: Call<Mutation, Acknowledgement>.Completion
+  }
+
   let store: Store
   private let table: (UUID) -> Table?
   private let erasures: Erasures
@@ -38,7 +43,7 @@ public final class LocalReplica {
   private let isOnlyReplica: (ReadCommand) -> Bool
   private let isQuarantineReadable: () -> Bool
   /// By rising ticket; there are few, and an array costs no hashing.
-  private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
+  private var waiting: [(ticket: UInt64, completions: [Waiter])] = []
   /// Hears of each write that nobody has decided about.
   var willWrite: (Mutation) -> Void = { _ in }
   /// Hears of each such write that is an erasure.
@@ -73,7 +78,7 @@ public final class LocalReplica {
     guard let index = waiting.firstIndex(where: { $0.ticket == ticket }) else { return }
     let completions = waiting.remove(at: index).completions
     let outcome = Self.outcome(failure)
-    for completion in completions { completion(outcome) }
+    for completion in completions { completion.done(outcome) }
   }
 
   private static func outcome(_ failure: StorageFailure?) -> Result<Acknowledgement, PeerFailure> {
@@ -142,8 +147,11 @@ public final class LocalReplica {
       }
       if skipsSync { return store.afterLogged { completion(Self.outcome($0)) } }
       if syncedKeyspaces.contains(table.keyspace) { return store.afterSync { completion(Self.outcome($0)) } }
-      if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket { waiting.append((ticket, [])) }
-      waiting[waiting.count - 1].completions.append(completion)
+      if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket {
+        waiting.append((ticket, []))
+        waiting[waiting.count - 1].completions.reserveCapacity(32)
+      }
+      waiting[waiting.count - 1].completions.append(Waiter(done: completion))
     } catch { throw PeerFailure(error) }
   }
 

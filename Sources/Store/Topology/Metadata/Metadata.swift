@@ -15,6 +15,8 @@ public final class Metadata {
   /// The one that was asked for last, which spares most requests the hashing of a name.
   private var lastKeyspace = ""
   private var lastMap: ReplicaMap?
+  /// The same for the tables.
+  private var lastTable: Table?
   private var observers: [(Change) -> Void] = []
 
   public enum Change {
@@ -37,7 +39,7 @@ public final class Metadata {
 
   private func publish(_ change: Change) { for observer in observers { observer(change) } }
 
-  public func isAlive(_ hostID: UUID) -> Bool { alive.contains(hostID) }
+  public func isAlive(_ hostID: UUID) -> Bool { hostID == snapshot.localHostID || alive.contains(hostID) }
 
   /// Takes metadata whose epoch is higher; says whether it was. Members that it leaves out are none any more, and those
   /// that it brings are.
@@ -63,6 +65,7 @@ public final class Metadata {
     }
     mapOf = [:]
     lastMap = nil
+    lastTable = nil
     snapshot = next
     publish(.schema(from: old))
     for member in before.members where snapshot.member(member.hostID) == nil { publish(.memberRemoved(member)) }
@@ -100,6 +103,11 @@ public final class Metadata {
     } else if hostID != snapshot.localHostID, alive.remove(hostID) != nil {
       publish(.dead(member))
     }
+  }
+
+  public func table(id: UUID) -> Table? {
+    if lastTable?.id != id { lastTable = snapshot.schema.table(id: id) }
+    return lastTable
   }
 
   /// The replicas of every range of a keyspace; nil if there is no such keyspace.

@@ -125,23 +125,15 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
 
 @Suite struct ImmediateReadTests {
   @Test func onlyAHealthyOwnReplicaThatIsEnoughAnswersAtOnce() {
-    func isAnswered(_ level: Consistency, mayEndAtOnce: Bool = true, _ prepare: (CoordinatorBed) -> Void = { _ in })
-      -> Bool
-    {
+    func isAnswered(_ level: Consistency, _ prepare: (CoordinatorBed) -> Void = { _ in }) -> Bool {
       let bed = CoordinatorBed()
       prepare(bed)
       let key = PartitionKey(token: 1, bytes: [1])
       let command = ReadCommand(table: UUID(high: 5, low: 5), incarnation: 1, scope: .partition(key), nowInSeconds: 0)
-      var request = ReadRequest(keyspace: "k", command: command, consistency: level)
-      request.mayEndAtOnce = mayEndAtOnce
-      var hasEnded = false
-      bed.coordinator.read(request) { _ in hasEnded = true }
-      #expect(hasEnded == bed.takeLog().isEmpty, "a read that has not ended asks replicas")
-      return hasEnded
+      return bed.coordinator.readAtOnce(command, in: "k", at: level) != nil
     }
     #expect(isAnswered(.one) && isAnswered(.localOne))
     for level in [Consistency.two, .quorum, .localQuorum, .eachQuorum, .all] { #expect(!isAnswered(level)) }
-    #expect(!isAnswered(.one, mayEndAtOnce: false))
     #expect(!isAnswered(.one) { $0.ownAnswer = nil })
     #expect(!isAnswered(.one) { $0.coordinator.behind = [$0.localHostID] })
     #expect(!isAnswered(.one) { $0.coordinator.avoided = [$0.localHostID] })

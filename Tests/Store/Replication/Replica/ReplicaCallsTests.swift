@@ -10,6 +10,7 @@ import TestWorld
 import Testing
 import World
 
+@testable import Paxos
 @testable import Replica
 
 private final class ReplicaNode {
@@ -24,6 +25,7 @@ private final class ReplicaNode {
   let peers: Peers
   let batchlog: Batchlog
   let hints: HintStore
+  let replica: LocalReplica
   let calls: ReplicaCalls
   var lost: [UUID] = []
   var unknownTables: [UUID] = []
@@ -33,7 +35,7 @@ private final class ReplicaNode {
     endpoint = Endpoint("127.0.0.\(number)", 7000)
     store = Store(home: .simulated(disk, directory: "/db"), options: StoreOptions(), timers: net.timers, wake: {})
     try store.open(for: .nobody)
-    let replica = LocalReplica(store: store, of: Self.table)
+    replica = LocalReplica(store: store, of: Self.table)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: endpoint.host, port: endpoint.port)
     peers = Peers(world: net.world(address: endpoint.host), identity: hello, owner: .nobody)
     let lifetime = { (id: UUID, _: UInt32) -> Int32? in id == Self.table.id ? 864_000 : nil }
@@ -105,6 +107,26 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
     #expect(bed.calls.readAtOnce(ReplicaBed.command(1, table: UUID(random: 1, 1))) == nil)
     bed.nodes[0].peers.world.scheduler.sliceNanoseconds = 0
     #expect(bed.calls.readAtOnce(ReplicaBed.command(1)) == nil)
+  }
+
+  @Test func noReadIsAnsweredAtOnceWhileATransactionIsOpen() throws {
+    let bed = try ReplicaBed()
+    let node = bed.nodes[0]
+    let decisions = SerialReplica(
+      store: node.store, replica: node.replica, clock: bed.net.clock, timers: bed.net.timers, finish: { _ in },
+      canDecide: { _ in true }, isStranded: { _ in false }, agreedMicroseconds: { bed.net.clock.wallMicroseconds })
+    try decisions.load()
+    bed.calls.decisions = decisions
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1))?.partitions.count == 0)
+    let place = PaxosPlace(table: ReplicaNode.table.id, incarnation: 5, key: PartitionKey(1))
+    let ballot = Ballot(microseconds: bed.net.clock.wallMicroseconds, node: node.host)
+    let proposal = Proposal(ballot: ballot, origin: ballot, behind: nil, change: bed.mutation(1).mutation.partition)
+    decisions.accept(AcceptRequest(place: place, proposal: proposal, last: nil)) { _ in }
+    bed.net.pump()
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1)) == nil)
+    decisions.learn(place, ballot)
+    node.store.endTick()
+    #expect(bed.calls.readAtOnce(ReplicaBed.command(1))?.partitions.count == 1)
   }
 
   @Test func aBusyReplicaDropsLateReadsButNoWrite() throws {

@@ -30,7 +30,7 @@ final class IndexPlanner {
   }
 
   private static let sampleSize = 256
-  /// A range of terms is first given up after this many entries.
+  /// A range of terms is first given up after this many entries. A short page of one predicate tries fewer first.
   private static let firstBudget = 4_096
   /// Reading this few rows is cheaper than probing for them.
   private static let maxUnprobed = 3
@@ -41,7 +41,7 @@ final class IndexPlanner {
   private let sources: [Source]
   /// What a range of terms may cost. It grows with the work that better choices would have saved, so that neither a
   /// wide range nor doing without it costs much more than the other would have.
-  private var budget = firstBudget
+  private var budget: Int
   /// The budget at the last choice; 0 before the first.
   private var chosenAtBudget = 0
   /// The source that is read; nil if all were unselective.
@@ -53,8 +53,9 @@ final class IndexPlanner {
   private var probed: CandidateWindow?
 
   /// - Parameter conditions: at least one.
-  init(_ conditions: [IndexPlan.Condition], _ access: IndexAccess) {
+  init(_ conditions: [IndexPlan.Condition], _ access: IndexAccess, wanted: Int) {
     self.access = access
+    budget = conditions.count > 1 ? Self.firstBudget : min(max(16 * wanted, 256), Self.firstBudget)
     // An entry for a row can be checked against entries for partitions, but not the other way round.
     let terms = conditions.filter(\.isOneTerm).sorted { !$0.indexer.isByPartition && $1.indexer.isByPartition }
     if terms.count > 1, access.asksOneReplica {
@@ -67,7 +68,7 @@ final class IndexPlanner {
   }
 
   /// Notes work that the caller has done on rows that did not match.
-  func charge(_ cost: Int) { budget += cost }
+  func charge(_ cost: Int) { budget = max(budget, Self.firstBudget) + cost }
 
   /// The window may have more or fewer candidates than `wanted`, even none.
   func next(in region: IndexRegion, wanted: Int, _ completion: @escaping Completion) {

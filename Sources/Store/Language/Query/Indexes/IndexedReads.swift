@@ -9,6 +9,7 @@ import Data
 
 /// One page of one execution. Loop-bound.
 final class IndexedReads {
+  /// A short page scans fewer before.
   private static let firstScanRows = 512
   /// A scan goes on while one row in this many matches.
   private static let rowsPerMatchOfGoodScan = 16
@@ -17,7 +18,7 @@ final class IndexedReads {
   private let access: IndexAccess
   /// Rows that the page needs if every candidate matches. It doubles with each read.
   private var wanted: Int
-  private var scanRows = firstScanRows
+  private var scanRows: Int
   /// The rows of the last answer if it came from a scan, and the matches before them.
   private var lastScan: (rows: Int, matchedBefore: Int)?
   /// An index is not built yet or has failed, and the partition is read without it.
@@ -35,11 +36,12 @@ final class IndexedReads {
     for condition in conditions { access.trace?.record("Using the index \(condition.indexer.name)") }
     self.access = access
     self.wanted = wanted
-    planner = IndexPlanner(conditions, access)
+    scanRows = min(max(4 * wanted, 32), Self.firstScanRows)
+    planner = IndexPlanner(conditions, access, wanted: wanted)
   }
 
   func read(_ command: ReadCommand, _ answer: @escaping IndexAccess.Answer) {
-    guard !isWithoutIndex, !command.ranges.isEmpty else { return access.readTable(command, answer) }
+    guard !isWithoutIndex, !command.ranges.isEmpty else { return access.request.readTable(command, answer) }
     if let scan = lastScan.take(),
       (access.request.matchedRows - scan.matchedBefore) * Self.rowsPerMatchOfGoodScan < scan.rows
     {
@@ -51,7 +53,7 @@ final class IndexedReads {
       case (.success(nil), _): scan(command, answer)
       case (.failure(.readFailure), .partition):
         isWithoutIndex = true
-        access.readTable(command, answer)
+        access.request.readTable(command, answer)
       case (.failure(let failure), _): answer(.failure(failure))
       }
     }
@@ -60,8 +62,8 @@ final class IndexedReads {
   private func scan(_ command: ReadCommand, _ answer: @escaping IndexAccess.Answer) {
     var step = command
     step.rowLimit = min(command.rowLimit, scanRows)
-    scanRows = min(2 * scanRows, SelectRun.maxRowsARead)
-    access.readTable(step) { [self] result in
+    scanRows = min(max(2 * scanRows, Self.firstScanRows), SelectRun.maxRowsARead)
+    access.request.readTable(step) { [self] result in
       if case .success(let response) = result {
         lastScan = (response.partitions.reduce(0) { $0 + $1.entries.count }, access.request.matchedRows)
       }

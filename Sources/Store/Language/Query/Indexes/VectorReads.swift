@@ -14,7 +14,7 @@ final class VectorReads {
   private let scorer: VectorScorer
   private let access: IndexAccess
   private let filtered: IndexedReads?
-  /// All rows that match are read, and `RowOutput` keeps the nearest.
+  /// All rows that match are read, and `ComputedRows` keeps the nearest.
   private var readsAllMatches: Bool
 
   init(_ nearest: BoundNearest, _ scorer: VectorScorer, _ access: IndexAccess) {
@@ -36,11 +36,11 @@ final class VectorReads {
   }
 
   func read(_ command: ReadCommand, _ answer: @escaping IndexAccess.Answer) {
-    guard !readsAllMatches else { return filtered?.read(command, answer) ?? access.readTable(command, answer) }
+    guard !readsAllMatches else { return (filtered?.read ?? access.request.readTable)(command, answer) }
     guard filtered == nil, case .partition = command.scope else { return search(command, answer) }
     var first = command
     first.rowLimit = Self.maxRowsOfSmallPartition
-    access.readTable(first) { [self] result in
+    access.request.readTable(first) { [self] result in
       guard case .success(let response) = result, response.hasMore else { return answer(result) }
       search(command, answer)
     }

@@ -8,30 +8,6 @@ import Data
 
 /// One page of one execution. Loop-bound.
 final class ViewReads {
-  private struct Candidate {
-    var entry: IndexEntry
-    /// What the table has at the entry's position.
-    var partition: Partition?
-
-    /// The row with only its live cells; nil if it is not live.
-    func liveRow(of table: Table, nowInSeconds: Int64) throws(DecodeError) -> (entry: Entry, row: Row)? {
-      guard let entry = partition?.entries.first(where: { $0.kind == .row }) else { return nil }
-      var row = try entry.row()
-      table.hideDropped(in: &row)
-      guard row.isLive(nowInSeconds: nowInSeconds) else { return nil }
-      row.spans.removeAll { !$0.isLive(nowInSeconds: nowInSeconds) }
-      row.liveness = Liveness(timestampMicroseconds: 0)
-      row.deletion = nil
-      row.collectionDeletions = []
-      return (entry, row)
-    }
-  }
-
-  private struct Candidates {
-    var all: [Candidate]
-    var hasMore: Bool
-  }
-
   private let indexer: Indexer
   private let access: IndexAccess
   private let lookups: PageLookups
@@ -63,43 +39,56 @@ final class ViewReads {
   }
 
   private func read(_ matches: IndexMatches, for command: ReadCommand, _ answer: @escaping IndexAccess.Answer) {
-    guard let rows = try? matches.entries.map({ try IndexKey.cursor(at: $0.value[...]) }) else {
-      return answer(.failure(IndexAccess.damaged))
+    let table = indexer.table
+    var read = ReadCommand(
+      table: table.id, incarnation: table.incarnation, scope: command.scope, wantsStatics: command.wantsStatics,
+      nowInSeconds: command.nowInSeconds, workload: command.workload)
+    let commands = try? matches.entries.map { entry in
+      let row = try IndexKey.cursor(at: entry.value[...])
+      read.scope = .partition(row.key)
+      if !table.clustering.isEmpty { read.ranges = [ClusteringRange(row: row.clustering ?? [])] }
+      return read
     }
-    let commands = rows.map { row in
-      ReadCommand(
-        table: indexer.table.id, incarnation: indexer.table.incarnation, scope: .partition(row.key),
-        ranges: [ClusteringRange(row: row.clustering ?? [])], wantsStatics: command.wantsStatics,
-        nowInSeconds: command.nowInSeconds, workload: command.workload)
-    }
-    access.read(commands[...]) { [indexer] result in
-      guard case .success(let responses) = result else { return answer(result.map { _ in .empty }) }
-      let all = zip(matches.entries, responses).map { Candidate(entry: $0, partition: $1.partitions.first) }
-      let found = Candidates(all: all, hasMore: matches.hasMore || all.count < commands.count)
-      answer((try? Self.viewRows(of: found, indexer, command)).map { .success($0) } ?? .failure(IndexAccess.damaged))
+    guard let commands else { return answer(.failure(IndexAccess.damaged)) }
+    access.read(commands[...]) { [self] result in
+      guard case .success(let rows) = result else { return answer(result.map { _ in .empty }) }
+      answer((try? viewRows(of: matches, rows, command)).map { .success($0) } ?? .failure(IndexAccess.damaged))
     }
   }
 
-  private static func viewRows(
-    of found: Candidates, _ indexer: Indexer, _ command: ReadCommand
+  /// - Parameter rows: what the table has for the first matches.
+  private func viewRows(
+    of matches: IndexMatches, _ rows: [ReadResponse], _ command: ReadCommand
   ) throws(DecodeError) -> ReadResponse {
-    var response = ReadResponse(partitions: [], hasMore: found.hasMore)
-    response.statedEnd = try found.all.last.map { (last) throws(DecodeError) in
-      try IndexKey.cursor(at: last.entry.key[...])
-    }
-    for candidate in command.isReversed ? found.all.reversed() : found.all {
-      let place = try IndexKey.cursor(at: candidate.entry.key[...])
-      guard let clustering = place.clustering, command.ranges.contains(where: { $0.contains(clustering) }),
-        let key = candidate.partition?.key,
-        let (entry, row) = try candidate.liveRow(of: indexer.table, nowInSeconds: command.nowInSeconds),
-        indexer.place(of: row, key, entry.clustering) == place
+    var response = ReadResponse(partitions: [], hasMore: matches.hasMore || rows.count < matches.entries.count)
+    if let last = rows.indices.last { response.statedEnd = try IndexKey.cursor(at: matches.entries[last].key[...]) }
+    var row = Row()
+    for step in rows.indices {
+      let index = command.isReversed ? rows.count - 1 - step : step
+      guard let partition = rows[index].partitions.first, let entry = partition.entries.last, entry.kind == .row,
+        try readLiveCells(of: entry, into: &row, nowInSeconds: command.nowInSeconds),
+        let place = indexer.place(of: row, partition.key, entry.clustering), let clustering = place.clustering,
+        IndexKey.position(place.key, clustering) == matches.entries[index].key,
+        command.ranges.contains(where: { $0.contains(clustering) })
       else { continue }
       if response.partitions.last?.key != place.key {
         response.partitions.append(Partition(key: place.key, entries: []))
       }
-      let shown = indexer.addingKeyCells(to: row, key, entry.clustering)
-      response.partitions[response.partitions.count - 1].entries.append(.row(clustering: clustering, shown))
+      indexer.addKeyCells(to: &row, partition.key, entry.clustering)
+      response.partitions[response.partitions.count - 1].entries.append(.row(clustering: clustering, row))
     }
     return response
+  }
+
+  /// - Returns: whether the row is live.
+  private func readLiveCells(of entry: Entry, into row: inout Row, nowInSeconds: Int64) throws(DecodeError) -> Bool {
+    try EntryCodec.decode(entry.value, into: &row)
+    indexer.table.hideDropped(in: &row)
+    guard row.isLive(nowInSeconds: nowInSeconds) else { return false }
+    row.spans.removeAll { !$0.isLive(nowInSeconds: nowInSeconds) }
+    row.liveness = Liveness(timestampMicroseconds: 0)
+    row.deletion = nil
+    row.collectionDeletions = []
+    return true
   }
 }
