@@ -65,11 +65,14 @@ extension Command {
     let rows = (report.measures ?? []).map {
       [$0.method, TextTable.number($0.recall, digits: 4), TextTable.number($0.gain, digits: 4)]
     }
+    let lack =
+      report.viewings == 0
+      ? "a title's viewings count once three accounts have watched it" : "too few viewings to measure it"
     let text = """
       version \(version) (\(report.method ?? "")) of \(TextTable.time(report.trainedAtMilliseconds ?? 0))
       \(report.viewings ?? 0) viewings by \(report.profiles ?? 0) profiles, \
       \(report.trainingMilliseconds ?? 0) ms, \((report.bytes ?? 0) / 1024) KiB
-      \(TextTable.text(["list", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
+      \(TextTable.text(["list", "Recall@20", "NDCG@10"], rows, orElse: lack))
       """
     return CommandResult(json, text)
   }
