@@ -30,6 +30,8 @@ BAD_EDGE = "edge-1"
 RELAY_PORT = 9081
 SLOW_BYTES_PER_SECOND = 5000
 SETTLE_SECONDS = 90
+# Until the stock players have measured the healthy edge. Their averages then fall slowly.
+WARM_SECONDS = 20
 WEB_APP_SECONDS = 20
 AUTOPLAY = ["--autoplay-policy=no-user-gesture-required"]
 PLAYING = [*test_players.PLAYERS, test_players.PLAYERS[0]]
@@ -121,6 +123,7 @@ def measure(directory: Path, faults: list[str]) -> list[Bar]:
                 own.open(f"{SITE}/title/bunny")
                 if fault != "damaged":
                     start_stock(stock, base, PLAYING, accounts)
+                    time.sleep(WARM_SECONDS)
                 relay.fault = fault
                 began = time.monotonic()
                 bars.append(Bar(f"{fault}: the web app's wait, s", web_app_wait(own), 5))

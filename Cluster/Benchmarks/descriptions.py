@@ -23,6 +23,7 @@ NODES = (1, 2, 3)
 MAX_CPU_MS = 10
 MAX_MORE_MIB = 300
 MAX_P99_RATIO = 1.5
+MAX_ACCURACY_LOSS_PERCENT = 0.5
 
 Film = dict[str, Any]
 
@@ -39,7 +40,7 @@ def read_queries(path: Path, films: list[Film]) -> list[tuple[str, set[str]]]:
 
 
 def measure(
-    cluster: Cluster, people: list[viewers.Viewer], queries: list[tuple[str, set[str]]], names: list[str]
+    cluster: Cluster, people: list[viewers.Viewer], queries: list[tuple[str, set[str]]], names: list[Film]
 ) -> dict[str, float]:
     def path(text: str) -> str:
         return f"titles?limit=10&q={urllib.parse.quote(text)}"
@@ -54,6 +55,10 @@ def measure(
     def is_found(text: str, wanted: set[str]) -> bool:
         return any(hit["video_id"] in wanted for hit in people[0].ask(1, "GET", path(text))["titles"])
 
+    def is_named(at: int) -> bool:
+        hits = people[at % len(people)].ask(1, "GET", path(names[at]["text"]))["titles"]
+        return search.alike(names[at]["title"]) in [search.alike(hit["title"]) for hit in hits]
+
     found = sum(is_found(text, wanted) for text, wanted in queries)
     described = [queries[at % len(queries)][0] for at in range(500)]
     before = cluster.cpu_seconds(NODES)
@@ -63,7 +68,8 @@ def measure(
     return {
         "in the first ten": found,
         "CPU ms a description": cpu_ms,
-        "p99 ms of a name": min(load(names, 300).p99_ms() for _ in range(3)),
+        "% of names in first ten": 100 * sum(map(is_named, range(len(names)))) / len(names),
+        "p99 ms of a name": min(load([name["text"] for name in names], 300).p99_ms() for _ in range(3)),
         "MiB of a node": max(int(text.partition("VmRSS:")[2].split()[0]) for text in statuses) / 1024,
     }
 
@@ -93,7 +99,7 @@ def main() -> int:
     films = viewers.films(options.catalog)
     sets = [read_queries(path, films) for path in options.queries]
     complete = [{"cast": [], "synopsis": ""} | film for film in films]
-    names = [one["text"] for one in search.queries(complete, 200, seed=1)]
+    names = search.queries(complete, 200, seed=1)
     random.Random(1).shuffle(names)
     with tempfile.TemporaryDirectory() as folder:
         os.environ["XDG_DATA_HOME"] = folder
@@ -125,6 +131,8 @@ def main() -> int:
             "MiB of a node": before["MiB of a node"] + MAX_MORE_MIB,
         }
         failures += [f"{name} is over {bar:.1f}" for name, bar in bars.items() if after[name] > bar]
+        if before["% of names in first ten"] - after["% of names in first ten"] > MAX_ACCURACY_LOSS_PERCENT:
+            failures.append("names are found less often")
     print(*failures, sep="\n")
     return 1 if failures else 0
 

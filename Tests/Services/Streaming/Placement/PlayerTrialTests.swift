@@ -36,14 +36,12 @@ import Testing
   }
 
   /// dash.js halves its average with each slow segment, so it stays above any bitrate for a while.
-  @Test func aFallingAverageDoesNotSpeakForItsSource() throws {
-    var state = PlayerTrial().encoded
-    let steps = try [500, 36_463, 18_251, 9145, 9000].map { kilobits in
-      var trial = try #require(PlayerTrial.decoded(state))
+  @Test func aFallingAverageDoesNotSpeakForItsSource() {
+    var trial = PlayerTrial()
+    let steps = [500, 36_463, 18_251, 9145, 9000].map { kilobits in
       let step = trial.advance(
         with: [.init("a", kilobits: kilobits)], order: ["a", "b", "origin"], origin: "origin", topKilobits: 300
       ) { _ in nil }
-      state = trial.encoded
       return (isContent: step.content != nil, reportsSoon: trial.isUndecided)
     }
     #expect(steps.map(\.isContent) == [false, true, false, false, true])
