@@ -51,7 +51,7 @@ import Testing
 
   @Test(arguments: 1...3) func aRangeEqualsTheModel(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
-    func below(_ end: Int) -> Int { Int(random.next() % UInt64(end)) }
+    func below(_ end: Int) -> Int { random.below(end) }
     let values = [20, 400, 4_000][Int(seed) - 1]
     for number in 0..<3_000 { try write(number * values / 3_000, token: 3 * number + below(99)) }
     for _ in 0..<150 {

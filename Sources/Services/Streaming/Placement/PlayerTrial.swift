@@ -49,7 +49,8 @@ public struct PlayerTrial: Equatable {
   ///   - order: the usual one, which includes `origin`.
   ///   - topKilobits: the highest bitrate that the player may choose.
   ///   - leftElsewhere: the sources that any network has left. None of them is tried.
-  /// - Returns: the order for this player; the sources that it has found slow; and the one that it is content with.
+  /// - Returns: the order for this player; the sources that it has found slow; and the one that it is content with,
+  ///   whose rate is 0 if the report does not prove it.
   public mutating func advance(
     with samples: [Sample], order: [String], origin: String, topKilobits: Int, leftElsewhere: Set<String> = [],
     site: (String) -> String?
@@ -60,10 +61,16 @@ public struct PlayerTrial: Equatable {
     // The first report has only the player's default.
     if let own = samples.first(where: { $0.source == offered }) {
       isFalling = 3 * own.kilobits < 2 * lastKilobits
+      // dash.js's average stays high through several slow segments. Each lowers it a little, and nothing in between.
+      let isStale = own.kilobits == lastKilobits || 10 * own.kilobits < 9 * lastKilobits
       lastKilobits = own.kilobits
       slow = compare(own)
       if suspects.isEmpty {
-        if isDoubtful(own, topKilobits: topKilobits) { suspects = [own] } else if !isFalling { content = own }
+        if isDoubtful(own, topKilobits: topKilobits) {
+          suspects = [own]
+        } else {
+          content = isStale ? Sample(own.source, kilobits: 0) : own
+        }
         lineKilobits = max(lineKilobits, own.kilobits)
       }
     } else if !offered.isEmpty, !samples.isEmpty {

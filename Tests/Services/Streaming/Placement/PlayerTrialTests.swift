@@ -35,17 +35,17 @@ import Testing
     #expect(play(reports: 50) { _, _ in 1500 } == ("a far a", []))
   }
 
-  /// dash.js halves its average with each slow segment, so it stays above any bitrate for a while.
+  /// dash.js's average stays far above any bitrate through several slow segments.
   @Test func aFallingAverageDoesNotSpeakForItsSource() {
     var trial = PlayerTrial()
-    let steps = [500, 36_463, 18_251, 9145, 9000].map { kilobits in
+    let steps = [500, 52_305, 36_166, 30_084, 30_084, 15_000, 14_500].map { kilobits in
       let step = trial.advance(
         with: [.init("a", kilobits: kilobits)], order: ["a", "b", "origin"], origin: "origin", topKilobits: 300
       ) { _ in nil }
-      return (isContent: step.content != nil, reportsSoon: trial.isUndecided)
+      return (isProven: step.content?.kilobits == kilobits, reportsSoon: trial.isUndecided)
     }
-    #expect(steps.map(\.isContent) == [false, true, false, false, true])
-    #expect(steps.map(\.reportsSoon) == [true, false, true, true, false])
+    #expect(steps.map(\.isProven) == [false, true, false, false, false, false, true])
+    #expect(steps.map(\.reportsSoon) == [true, false, false, false, false, true, false])
   }
 
   @Test func aSourceThatThePlayerCannotReachIsReported() {
