@@ -90,6 +90,8 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .failures: break
   // Bytes for the backup service, which is not linked here.
   case .backupRequest: break
+  // An HTTP request, for the node's server, which is not linked here.
+  case .forwardRequest: break
   case .progress: _ = checked(UInt64.self, in: payload)
   case .answer, .pullSchema, .ping, .challenge, .settle: break
   case .sealedHello: open(payload)
@@ -205,7 +207,7 @@ private func readForwarded(_ bytes: [UInt8]) {
   guard let read = value(ForwardedWrite.self, in: bytes) else { return }
   let again = value(ForwardedWrite.self, in: written(read))
   require(
-    again?.others == read.others && again?.mutation == read.mutation && again?.encoded == read.encoded,
+    again?.others == read.others && again?.write == read.write && again?.encoded == read.encoded,
     "a forwarded write is another after it was written")
 }
 
