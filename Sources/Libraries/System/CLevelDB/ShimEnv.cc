@@ -105,49 +105,37 @@ class RandomAccess final : public leveldb::RandomAccessFile {
   mutable ReadAhead ahead_;
 };
 
-/// A log. LevelDB cuts a batch into records of at most 32 KiB, and flushes after each one's header and payload. They are
-/// gathered until the batch's last, since the kernel takes large appends more cheaply.
+/// A log: a record's header and payload are gathered until LevelDB's Flush behind it, then written at once.
 class LogFile final : public leveldb::WritableFile {
  public:
   LogFile(ShimEnv* env, std::shared_ptr<Log> log) : env_(env), log_(std::move(log)) {}
   ~LogFile() override { env_->CloseLog(log_); }
 
   Status Append(const Slice& data) override {
-    // A header ends with its record's type, and the payload comes next.
-    lastType_ = buffer_.empty() ? 0 : buffer_.back();
     buffer_.append(data.data(), data.size());
     return Status::OK();
   }
 
   Status Flush() override {
-    bool goesOn = lastType_ == kFirstRecord || lastType_ == kMiddleRecord;
-    return goesOn && buffer_.size() < kFileBufferBytes ? Status::OK() : WriteOut();
-  }
-
-  Status Close() override { return WriteOut(); }
-
-  Status Sync() override {
-    Status status = WriteOut();
-    if (!status.ok()) return status;
-    int error = env_->SyncLog(*log_);
-    return error == 0 ? Status::OK() : env_->Fail("sync " + log_->path, error);
-  }
-
- private:
-  static constexpr char kFirstRecord = 2;
-  static constexpr char kMiddleRecord = 3;
-
-  Status WriteOut() {
     if (buffer_.empty()) return Status::OK();
     int error = env_->AppendLog(*log_, buffer_.data(), buffer_.size());
     buffer_.clear();
     return error == 0 ? Status::OK() : env_->Fail("append " + log_->path, error);
   }
 
+  Status Close() override { return Flush(); }
+
+  Status Sync() override {
+    Status status = Flush();
+    if (!status.ok()) return status;
+    int error = env_->SyncLog(*log_);
+    return error == 0 ? Status::OK() : env_->Fail("sync " + log_->path, error);
+  }
+
+ private:
   ShimEnv* const env_;
   const std::shared_ptr<Log> log_;
   std::string buffer_;
-  char lastType_ = 0;
 };
 
 /// Tables, manifests, CURRENT: they count only once LevelDB has synced them, so they may be gathered.
