@@ -70,10 +70,9 @@ public struct Hello: ByteCodable, Equatable, Sendable {
     address = try reader.lengthPrefixedString(max: Self.maxTextBytes)
     port = try reader.uint16()
     // Version 1 had no lanes; it is told that it is too old, not that it says nonsense.
-    if maxVersion > 1 {
-      guard let lane = Lane(rawValue: try reader.uint8()) else { throw .badValue("lane") }
-      self.lane = lane
-    }
+    guard maxVersion > 1 else { return }
+    guard let lane = Lane(rawValue: try reader.uint8()) else { throw .badValue("lane") }
+    self.lane = lane
     guard !reader.isAtEnd else { return }
     for _ in 0..<(try reader.count(max: Self.maxRemembered)) {
       let hostID = try reader.uuid()
