@@ -60,7 +60,8 @@ public struct WriteCore: Core {
 
     mutating func begin(_ requirement: Requirement) {
       self.requirement = requirement
-      (received, awaited) = (0, 0)
+      received = 0
+      awaited = 0
       if !shares.isEmpty || !requirement.each.isEmpty { shares = requirement.each.map { _ in (0, 0) } }
     }
 

@@ -59,7 +59,10 @@ struct PositionBounds {
     shrink()
   }
 
-  mutating func removeAll() { (runs, bytes) = ([], 0) }
+  mutating func removeAll() {
+    runs = []
+    bytes = 0
+  }
 
   /// The parts of a span that may have a position in the range, by their lowest positions. Unknown ones come first.
   func parts(of span: KeySpan, within range: ClusteringRange, maxCount: Int) -> [Run] {
