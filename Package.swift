@@ -527,6 +527,11 @@ let libraries: [Target] = [
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb7Version11UpdateStatsERKNS0_8GetStatsE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb5Block11NewIteratorEPKNS_10ComparatorE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE"]),
+      .unsafeFlags([
+        "-Xlinker",
+        "--wrap=_ZN7leveldb10BuildTableERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEEPNS_3EnvERKNS_"
+          + "7OptionsEPNS_10TableCacheEPNS_8IteratorEPNS_12FileMetaDataE",
+      ]),
     ]),
   .target(
     name: "CCrash", path: "Sources/Libraries/System/CCrash",

@@ -219,20 +219,19 @@ class Workload {
   /// The scan keeps its position while its memtable grows and is flushed.
   void ReadOldStateDuringWrites() {
     Model old = store_.model;
-    mq_snapshot* snapshot = mq_snapshot_new(db_);
+    Iterator walk = store_.NewIterator(true);
     Iterator scan = store_.NewIterator(false);
     mq_entry entry;
     bool isValid = mq_iterator_seek(scan.get(), Bytes(""), 0, &entry);
     for (const auto& row : old) {
       if (store_.Random(50) == 0) {
         Tick(1);
-        REQUIRE(store_.WalkMatches(store_.NewIterator(true, snapshot).get(), row.first, old));
+        REQUIRE(store_.WalkMatches(walk.get(), row.first, old));
       }
       REQUIRE(isValid && Equals(entry, row));
       isValid = mq_iterator_next(scan.get(), &entry);
     }
     REQUIRE(!isValid);
-    mq_snapshot_free(db_, snapshot);
   }
 
   void ReopenWhileBusy() {

@@ -65,9 +65,7 @@ class ModelledDatabase {
   std::string RandomPartition() { return "partition" + std::to_string(1000 + Random(4000)); }
   std::string RandomKey() { return RandomPartition() + "/row" + std::to_string(Random(4)); }
 
-  Iterator NewIterator(bool fillsCache, const mq_snapshot* snapshot = nullptr) const {
-    return {mq_iterator_new(db, snapshot, fillsCache), mq_iterator_free};
-  }
+  Iterator NewIterator(bool fillsCache) const { return {mq_iterator_new(db, fillsCache), mq_iterator_free}; }
 
   void WriteBatch() {
     mq_batch* batch = mq_batch_new();
@@ -95,7 +93,7 @@ class ModelledDatabase {
 
   bool GetMatches(const std::string& key) const {
     mq_bytes value;
-    int32_t code = mq_db_get(db, nullptr, Bytes(key), key.size(), &value);
+    int32_t code = mq_db_get(db, Bytes(key), key.size(), &value);
     auto row = model.find(key);
     return row == model.end() ? code == mq_not_found : code == mq_ok && Text(value) == row->second;
   }

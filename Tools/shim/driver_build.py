@@ -31,6 +31,7 @@ def digest(*parts: object) -> str:
 def package_settings(pattern: str) -> list[str]:
     """What a regular expression matches in the shim's target in Package.swift."""
     target = (ROOT / "Package.swift").read_text().partition('name: "CLevelDB"')[2].partition("name:")[0]
+    target = re.sub(r'"\s+\+ "', "", target)
     return re.findall(pattern, target) or sys.exit(f"check-shim: the target CLevelDB has no setting like {pattern}")
 
 

@@ -259,7 +259,7 @@ enum WritePressure: Int32 {
 
   func get(_ key: [UInt8]) throws(StorageFailure) -> [UInt8]? {
     var value = unsafe mq_bytes()
-    let code = unsafe key.withUnsafeBufferPointer { unsafe mq_db_get(handle, nil, $0.baseAddress, $0.count, &value) }
+    let code = unsafe key.withUnsafeBufferPointer { unsafe mq_db_get(handle, $0.baseAddress, $0.count, &value) }
     if code == Int32(mq_not_found) { return nil }
     try check(code)
     return unsafe Self.copied(value)
@@ -276,7 +276,7 @@ enum WritePressure: Int32 {
   /// Sees the database as it is now.
   /// - Parameter fillCache: false for scans, which would push out what point reads need.
   func iterator(fillCache: Bool) throws(StorageFailure) -> DatabaseIterator {
-    guard let made = unsafe mq_iterator_new(handle, nil, fillCache) else { throw .closed }
+    guard let made = unsafe mq_iterator_new(handle, fillCache) else { throw .closed }
     return unsafe DatabaseIterator(made, of: self, isOwned: true)
   }
 
@@ -284,7 +284,7 @@ enum WritePressure: Int32 {
   /// third of a seek. Nothing may be written while the result lives.
   /// - Parameter isForward: it will go only forwards within one partition, so it may skip the files that lack that.
   func sharedIterator(isForward: Bool) throws(StorageFailure) -> DatabaseIterator {
-    guard let shared = unsafe sharedHandle ?? mq_iterator_new(handle, nil, true) else { throw .closed }
+    guard let shared = unsafe sharedHandle ?? mq_iterator_new(handle, true) else { throw .closed }
     unsafe sharedHandle = shared
     return unsafe DatabaseIterator(shared, of: self, isOwned: false, skipsFiles: isForward)
   }

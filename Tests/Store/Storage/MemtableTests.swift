@@ -37,4 +37,22 @@ import Testing
     let hasMore = iterator.isValid
     #expect(!hasMore)
   }
+
+  @Test func aFlushWritesOnlyTheNewestValueOfEachKey() throws {
+    let database = Database(.simulated(SimulatedDisk(), directory: "/data"), options: DatabaseOptions(), wake: {})
+    try database.open()
+    var random = SeededGenerator(seed: 1)
+    let values = (0..<100).map { _ in random.bytes(5_000) }
+    for value in values {
+      for key: UInt8 in 1...2 { database.put([key], value) }
+    }
+    database.delete([2])
+    try database.write()
+    // Opening turns the log into a table file.
+    try database.close()
+    try database.open()
+    #expect(try database.get([1]) == values.last)
+    #expect(try database.get([2]) == nil)
+    #expect((5_000..<10_000).contains(database.approximateBytes(from: [0], to: [3])))
+  }
 }

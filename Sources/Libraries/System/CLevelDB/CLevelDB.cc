@@ -190,10 +190,6 @@ struct mq_iterator {
   }
 };
 
-struct mq_snapshot {
-  const leveldb::Snapshot* snapshot;
-};
-
 extern "C" {
 
 mq_db* mq_db_new(const char* directory, mq_disk* disk, mq_options options, mq_event_function event, void* context) {
@@ -282,18 +278,17 @@ int32_t mq_db_write(mq_db* handle, mq_batch* batch) {
   return handle->Code(status, true);
 }
 
-static leveldb::ReadOptions ReadAt(const mq_snapshot* snapshot, bool fillCache) {
+static leveldb::ReadOptions Reading(bool fillCache) {
   leveldb::ReadOptions options;
   options.verify_checksums = true;
   options.fill_cache = fillCache;
-  options.snapshot = snapshot == nullptr ? nullptr : snapshot->snapshot;
   return options;
 }
 
-int32_t mq_db_get(mq_db* handle, const mq_snapshot* snapshot, const uint8_t* key, size_t count, mq_bytes* value) {
+int32_t mq_db_get(mq_db* handle, const uint8_t* key, size_t count, mq_bytes* value) {
   if (handle->db == nullptr) return handle->Closed();
   handle->counters.gets += 1;
-  Status status = handle->db->Get(ReadAt(snapshot, true), ToSlice(key, count), &handle->value);
+  Status status = handle->db->Get(Reading(true), ToSlice(key, count), &handle->value);
   handle->Settle();
   if (handle->env->loader.HasMissed()) return handle->Missed();
   if (status.IsNotFound()) return mq_not_found;
@@ -496,14 +491,14 @@ void mq_batch_clear(mq_batch* batch) {
 size_t mq_batch_operations(const mq_batch* batch) { return batch->operations; }
 size_t mq_batch_bytes(const mq_batch* batch) { return batch->batch.ApproximateSize(); }
 
-mq_iterator* mq_iterator_new(mq_db* handle, const mq_snapshot* snapshot, bool fillCache) {
+mq_iterator* mq_iterator_new(mq_db* handle, bool fillCache) {
   if (handle->db == nullptr) {
     handle->Closed();
     return nullptr;
   }
   auto* made = new mq_iterator();
   made->db = handle;
-  made->iterator.reset(handle->db->NewIterator(ReadAt(snapshot, fillCache)));
+  made->iterator.reset(handle->db->NewIterator(Reading(fillCache)));
   return made;
 }
 
@@ -564,23 +559,12 @@ bool mq_db_take_loaded(mq_db* handle, uint64_t* ticket) { return handle->env->lo
 
 void mq_db_touch(mq_db* handle, const uint8_t* from, size_t fromCount, size_t keys, size_t bytes) {
   if (handle->db == nullptr) return;
-  mq_iterator cursor{handle, std::unique_ptr<leveldb::Iterator>(handle->db->NewIterator(ReadAt(nullptr, false)))};
+  mq_iterator cursor{handle, std::unique_ptr<leveldb::Iterator>(handle->db->NewIterator(Reading(false)))};
   size_t passed = 0;
   cursor.Moving(false)->Seek(ToSlice(from, fromCount));
   for (; keys > 0 && passed < bytes && cursor.IsValid(); keys -= 1, cursor.iterator->Next()) {
     passed += cursor.iterator->key().size() + cursor.iterator->value().size();
   }
-}
-
-mq_snapshot* mq_snapshot_new(mq_db* handle) {
-  if (handle->db == nullptr) return nullptr;
-  return new mq_snapshot{handle->db->GetSnapshot()};
-}
-
-void mq_snapshot_free(mq_db* handle, mq_snapshot* snapshot) {
-  if (snapshot == nullptr) return;
-  if (handle->db != nullptr) handle->db->ReleaseSnapshot(snapshot->snapshot);
-  delete snapshot;
 }
 
 mq_disk* mq_disk_new(void) { return new mq_disk(); }

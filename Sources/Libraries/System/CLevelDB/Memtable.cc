@@ -119,13 +119,18 @@ class Cursor final : public leveldb::Iterator {
   void Prev() override { MoveBefore(Position()); }
 
   void Next() override {
-    MoveTo(std::next(Position()));
+    auto next = std::next(Position());
+    while (skipsOverwritten && next != entries_.end() && next->UserKey() == current_->UserKey()) ++next;
+    MoveTo(next);
     if (!Valid()) return;
     // Entries lie in memory in the order of their arrival.
     if (auto ahead = std::next(position_); ahead != entries_.end()) {
       for (size_t offset : {0, 64, 128}) __builtin_prefetch(ahead->data + offset);
     }
   }
+
+  /// Whether `Next` passes over the older values of a key.
+  bool skipsOverwritten = false;
 
  private:
   /// An insertion invalidates the tree's iterators.
@@ -148,6 +153,16 @@ class Cursor final : public leveldb::Iterator {
   Entries::size_type knownSize_ = 0;
   std::optional<Entry> current_;
 };
+
+decltype(Flush) BuildTable asm("__real_" MARQUEE_BUILD_TABLE);
+
+/// LevelDB would write every overwritten value, for its snapshots. The shim takes none, and an open iterator keeps its
+/// memtable.
+leveldb::Status Flush(const std::string& directory, leveldb::Env* env, const leveldb::Options& options, void* tables,
+                      leveldb::Iterator* entries, void* file) {
+  static_cast<Cursor*>(entries)->skipsOverwritten = true;
+  return BuildTable(directory, env, options, tables, entries, file);
+}
 
 }  // namespace marquee::memtable
 

@@ -9,12 +9,20 @@
 static_assert(leveldb::kMajorVersion == 1 && leveldb::kMinorVersion == 23,
               "compare the declarations below with this LevelDB's db/memtable.h, db/dbformat.h and table/block.h");
 
+#define MARQUEE_BUILD_TABLE                                                                      \
+  "_ZN7leveldb10BuildTableERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEEPNS_3EnvERKNS_" \
+  "7OptionsEPNS_10TableCacheEPNS_8IteratorEPNS_12FileMetaDataE"
+
 namespace marquee::memtable {
 
 class Contents;
 
 /// The last memtable that Memtable.cc has constructed on this thread. Only for the self-check: it may have been freed.
 inline thread_local void* lastConstructed = nullptr;
+
+/// Writes a memtable to a table file. The linker redirects the calls of LevelDB's `BuildTable` to it.
+leveldb::Status Flush(const std::string& directory, leveldb::Env* env, const leveldb::Options& options, void* tables,
+                      leveldb::Iterator* entries, void* file) asm("__wrap_" MARQUEE_BUILD_TABLE);
 
 }  // namespace marquee::memtable
 

@@ -23,6 +23,7 @@ using leveldb::Status;
 
 void ConstructLookupKey(void* at, const Slice& key, uint64_t sequence) asm("_ZN7leveldb9LookupKeyC1ERKNS_5SliceEm");
 void ConstructBlock(void* at, const void* contents) asm("_ZN7leveldb5BlockC1ERKNS_13BlockContentsE");
+decltype(memtable::Flush) LinkedFlush asm(MARQUEE_BUILD_TABLE);
 decltype(WrappedWait) LinkedWait asm("_ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE");
 
 namespace {
@@ -114,7 +115,7 @@ const char* CheckMemtable(mq_db* db) {
   if (malloc_usable_size(table) < sizeof(*table)) return "LevelDB's MemTable is smaller than the shim's copy";
   const char* differs = "LevelDB's MemTable layout differs from the shim's copy";
   if (table->references != 1) return differs;
-  mq_iterator* iterator = mq_iterator_new(db, nullptr, false);
+  mq_iterator* iterator = mq_iterator_new(db, false);
   if (table->references != 2) return differs;
   mq_iterator_free(iterator);
   return nullptr;
@@ -141,9 +142,9 @@ const char* CheckWastedReads(mq_db* db) {
   constexpr int kReads = 250;
   if (!AddTable(db) || !AddTable(db) || mq_db_files_at_level(db, 0) != 2) return kDatabaseFailed;
   mq_entry entry;
-  for (int i = 0; i < kReads; i += 1) mq_db_get(db, nullptr, kAbsentKey, sizeof(kAbsentKey), &entry.value);
+  for (int i = 0; i < kReads; i += 1) mq_db_get(db, kAbsentKey, sizeof(kAbsentKey), &entry.value);
   if (mq_db_files_at_level(db, 0) != 2) return "the replacement of LevelDB's Version::UpdateStats is not in effect";
-  mq_iterator* iterator = mq_iterator_new(db, nullptr, true);
+  mq_iterator* iterator = mq_iterator_new(db, true);
   for (int i = 0; i < kReads; i += 1) mq_iterator_seek_in_partition(iterator, kAbsentKey, sizeof(kAbsentKey), &entry);
   mq_iterator_free(iterator);
   bool hasFilter = mq_db_counters(db).filter_bytes > 0;
@@ -173,9 +174,14 @@ const char* CheckWait() {
   return linked == &WrappedWait ? nullptr : "the replacement of std::condition_variable::wait is not in effect";
 }
 
+const char* CheckFlush() {
+  auto* volatile linked = &LinkedFlush;
+  return linked == &memtable::Flush ? nullptr : "the replacement of LevelDB's BuildTable is not in effect";
+}
+
 const char* CheckAll() {
   [[maybe_unused]] uint64_t checksummed = mq_checksummed_bytes();
-  for (auto check : {CheckLookupKey, CheckBlock, CheckIndexIterator, CheckDatabase, CheckWait}) {
+  for (auto check : {CheckLookupKey, CheckBlock, CheckIndexIterator, CheckDatabase, CheckWait, CheckFlush}) {
     if (const char* problem = check()) return problem;
   }
 #if defined(__x86_64__)

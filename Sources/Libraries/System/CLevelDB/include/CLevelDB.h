@@ -77,7 +77,6 @@ typedef struct mq_disk mq_disk;
 typedef struct mq_db mq_db;
 typedef struct mq_batch mq_batch;
 typedef struct mq_iterator mq_iterator;
-typedef struct mq_snapshot mq_snapshot;
 
 typedef void (*mq_event_function)(void *context, int32_t event);
 
@@ -152,7 +151,7 @@ void mq_db_use_own_thread(mq_db *db, bool is_paused);
 /// Locks the directory, cuts torn ends off the logs, recovers, and starts the sync thread. A directory that has held a
 /// database never gets a new one. `mq_db_damage` has what was cut, or why it is `mq_corruption`.
 int32_t mq_db_open(mq_db *db);
-/// Closes in order: background work ends, logs are synced. No iterator or snapshot may be left.
+/// Closes in order: background work ends, logs are synced. No iterator may be left.
 int32_t mq_db_close(mq_db *db);
 bool mq_db_is_open(const mq_db *db);
 /// What the last failed call had to say.
@@ -162,7 +161,7 @@ const char *mq_db_message(const mq_db *db);
 /// until the database was reopened: the log's end is unknown to LevelDB then.
 int32_t mq_db_write(mq_db *db, mq_batch *batch);
 /// `value` is valid until the next get.
-int32_t mq_db_get(mq_db *db, const mq_snapshot *snapshot, const uint8_t *key, size_t key_count, mq_bytes *value);
+int32_t mq_db_get(mq_db *db, const uint8_t *key, size_t key_count, mq_bytes *value);
 int32_t mq_db_files_at_level(mq_db *db, int32_t level);
 uint64_t mq_db_approximate_bytes(mq_db *db, const uint8_t *from, size_t from_count, const uint8_t *to, size_t to_count);
 /// An upper bound of what stands in the log alone, not in tables yet.
@@ -282,8 +281,8 @@ void mq_batch_clear(mq_batch *batch);
 size_t mq_batch_operations(const mq_batch *batch);
 size_t mq_batch_bytes(const mq_batch *batch);
 
-/// An iterator sees the database as it is now (or at `snapshot`). `fill_cache` false for scans.
-mq_iterator *mq_iterator_new(mq_db *db, const mq_snapshot *snapshot, bool fill_cache);
+/// An iterator sees the database as it is now. `fill_cache` false for scans.
+mq_iterator *mq_iterator_new(mq_db *db, bool fill_cache);
 void mq_iterator_free(mq_iterator *iterator);
 /// Each returns whether it stands on an entry, and fills it: one call a step. The pointers are valid until
 /// the next call on the iterator. False at either end or after a failure: ask `mq_iterator_status`.
@@ -295,9 +294,6 @@ bool mq_iterator_seek_last(mq_iterator *iterator, mq_entry *entry);
 bool mq_iterator_next(mq_iterator *iterator, mq_entry *entry);
 bool mq_iterator_previous(mq_iterator *iterator, mq_entry *entry);
 int32_t mq_iterator_status(mq_iterator *iterator);
-
-mq_snapshot *mq_snapshot_new(mq_db *db);
-void mq_snapshot_free(mq_db *db, mq_snapshot *snapshot);
 
 // The simulated disk: files in memory, no threads, no clock of its own.
 
