@@ -7,7 +7,7 @@
 #endif
 
 /// How many candidates ahead their memory is requested. The processor's own prefetching stops at gaps and at page ends.
-static const size_t lookahead = 12;
+static const size_t lookahead = 32;
 
 FOR_EACH_PROCESSOR static size_t narrow(cvectors_candidate *candidates, size_t count, const int8_t *vectors,
                                         const float *rest_lengths, const cvectors_rounding *roundings,
@@ -18,7 +18,7 @@ FOR_EACH_PROCESSOR static size_t narrow(cvectors_candidate *candidates, size_t c
     if (position + lookahead < count) {
       size_t later = candidates[position + lookahead].index;
       __builtin_prefetch(vectors + later * dimensions);
-      __builtin_prefetch(vectors + (later + 1) * dimensions - 1);
+      __builtin_prefetch(vectors + later * dimensions + 64);
       __builtin_prefetch(roundings + later);
     }
     cvectors_candidate candidate = candidates[position];
