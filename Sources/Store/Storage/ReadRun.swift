@@ -116,7 +116,7 @@ struct ReadRun {
       entries.reverse()
     } else {
       for range in ranges where !isStopped {
-        let start = rowPrefix + range.start
+        let start = range.start.isEmpty ? rowPrefix : rowPrefix + range.start
         let isThere = isPositioned && (!iterator.isValid || iterator.compareKey(start) >= 0)
         if !isThere { try iterator.seek(start) }
         isPositioned = true
@@ -411,14 +411,11 @@ struct ReadRun {
   }
 
   private mutating func merge(_ versions: Versions, under outer: Deletion?) throws(StorageFailure) -> Entry? {
-    if outer == nil, let newest = versions.survivor {
+    if outer == nil, let newest = versions.count == 1 ? versions.values[0] : versions.survivor {
       noteVersions(versions) { newest }
       return Entry(kind: versions.kind, clustering: versions.clustering, value: newest)
     }
     var row = try decoded { () throws(DecodeError) in try versions.mergedRow() }
-    if versions.count == 1, outer == nil {
-      return Entry(kind: versions.kind, clustering: versions.clustering, value: versions.values[0])
-    }
     if let outer { row = row.hidden(by: outer) }
     // Without shadowed cells: under the newest sequence number they would pass for writes made since the last repair.
     let merged = row.isEmpty ? nil : EntryCodec.encode(row)

@@ -115,8 +115,9 @@ extension Store {
     }
     try iterator.seek(start)
     while iterator.isValid, iterator.compareKey(end) < 0 {
-      let (key, prefixBytes) = try StorageKey.decodePartition(iterator.key)
-      let prefix = iterator.key(from: 0, to: prefixBytes)
+      var prefix = iterator.key
+      let (key, prefixBytes) = try StorageKey.decodePartition(prefix)
+      prefix.removeLast(prefix.count - prefixBytes)
       try run.readPartition(&iterator, key, prefix: prefix, ranges: ranges(of: key), position: .atFirst)
       if run.isFull {
         try run.noteMore(&iterator, behind: prefix, end: end)

@@ -38,18 +38,16 @@ struct BigDecimal {
 
   /// As Java's BigDecimal.toString: plain where the exponent is small, scientific elsewhere.
   var text: String {
-    let digits = unscaled.digits
-    let sign = unscaled.isNegative ? "-" : ""
+    var digits = unscaled.digits
+    let zero = UInt8(ascii: "0")
     let exponent = -Int64(scale) + Int64(digits.count - 1)
-    let all = String(decoding: digits, as: UTF8.self)
-    if scale == 0 { return sign + all }
-    if scale > 0, exponent >= -6 {
-      let split = digits.count - Int(scale)
-      if split > 0 { return sign + String(decoding: digits[..<split] + [0x2E] + digits[split...], as: UTF8.self) }
-      return sign + "0." + String(repeating: "0", count: -split) + all
-    }
-    let fraction = digits.count > 1 ? "." + all.dropFirst() : ""
-    return "\(sign)\(all.prefix(1))\(fraction)E\(exponent >= 0 ? "+" : "")\(exponent)"
+    let isPlain = scale == 0 || (scale > 0 && exponent >= -6)
+    if isPlain, exponent < 0 { digits.insert(contentsOf: repeatElement(zero, count: Int(-exponent)), at: 0) }
+    let point = isPlain ? digits.count - Int(scale) : 1
+    if point < digits.count { digits.insert(UInt8(ascii: "."), at: point) }
+    if unscaled.isNegative { digits.insert(UInt8(ascii: "-"), at: 0) }
+    let plain = String(decoding: digits, as: UTF8.self)
+    return isPlain ? plain : "\(plain)E\(exponent >= 0 ? "+" : "")\(exponent)"
   }
 
   func compare(_ other: BigDecimal) -> Int {
