@@ -196,3 +196,9 @@ extension Array where Element == UInt8 {
     return try body(&reader)
   }
 }
+
+extension Hasher {
+  /// An array's own hash takes its bytes one at a time.
+  @inlinable
+  public mutating func combine(bytes: [UInt8]) { unsafe bytes.withUnsafeBytes { unsafe combine(bytes: $0) } }
+}

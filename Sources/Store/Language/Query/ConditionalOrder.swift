@@ -30,18 +30,15 @@ extension ConditionalOrder: ByteCodable {
     writer.uint8((isBatch ? 1 : 0) | (isLocal ? 2 : 0) | (nowInSeconds == nil ? 0 : 4))
     writer.uint16(consistency.rawValue)
     if let nowInSeconds { writer.int64(nowInSeconds) }
-    writer.count(statements.count)
-    for statement in statements { statement.encode(to: &writer) }
+    writer.list(statements)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     let flags = try reader.uint8()
     (isBatch, isLocal) = (flags & 1 != 0, flags & 2 != 0)
-    guard let level = Consistency(rawValue: try reader.uint16()) else { throw .badValue("consistency") }
-    consistency = level
+    consistency = try reader.enumeration("consistency")
     nowInSeconds = flags & 4 != 0 ? try reader.int64() : nil
-    statements = []
-    for _ in 0..<(try reader.count(max: Self.maxStatements)) { statements.append(try Statement(from: &reader)) }
+    statements = try reader.list(max: Self.maxStatements)
   }
 }
 
@@ -55,8 +52,7 @@ extension ConditionalOrder.Statement: ByteCodable {
     writer.uuid(id)
     writer.lengthPrefixed(text)
     writer.lengthPrefixed(keyspace ?? "")
-    writer.count(values.count)
-    for value in values {
+    writer.list(values) { writer, value in
       switch value {
       case .null: writer.uint8(0)
       case .unset: writer.uint8(1)

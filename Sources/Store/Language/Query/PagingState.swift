@@ -82,8 +82,7 @@ public struct PagingState: Equatable {
     var writer = ByteWriter(reserving: 64 + cursor.key.bytes.count + (cursor.clustering?.count ?? 0))
     writer.uint8(Self.version)
     writer.uuid(table)
-    writer.int64(cursor.key.token)
-    writer.lengthPrefixed(cursor.key.bytes)
+    cursor.key.encode(to: &writer)
     var flags: UInt8 = cursor.clustering != nil ? 1 : 0
     if limit != nil { flags |= 2 }
     if perPartitionLimit != nil { flags |= 4 }
@@ -105,11 +104,10 @@ public struct PagingState: Equatable {
   private init(from reader: inout ByteReader) throws(DecodeError) {
     guard try reader.uint8() == Self.version else { throw .badValue("paging state version") }
     table = try reader.uuid()
-    let token = try reader.int64()
-    let key = PartitionKey(token: token, bytes: try reader.lengthPrefixed(max: Partition.maxKeyBytes))
+    let key = try PartitionKey(from: &reader)
     let flags = try reader.uint8()
     guard flags < 32 else { throw .badValue("paging flags") }
-    guard (Murmur3.token(of: key.bytes) == token) == (flags & 16 == 0) else { throw .badValue("paging token") }
+    guard (Murmur3.token(of: key.bytes) == key.token) == (flags & 16 == 0) else { throw .badValue("paging token") }
     cursor = ReadCursor(key: key, clustering: nil)
     hasLiveRow = flags & 8 != 0
     if flags & 1 != 0 { cursor.clustering = try reader.lengthPrefixed(max: ViewPlace.maxClusteringBytes) }

@@ -4,6 +4,7 @@
 
 import Access
 import Base
+import Data
 import Ring
 
 /// What has become of a change that has a condition.

@@ -24,10 +24,8 @@ public struct Arrival: Equatable, Sendable {
 extension Arrival {
   func encode(to writer: inout ByteWriter) {
     member.encode(to: &writer)
-    for names in [machine, replaced] {
-      writer.count(names.count)
-      for name in names { writer.lengthPrefixed(name) }
-    }
+    writer.list(machine)
+    writer.list(replaced)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {

@@ -131,8 +131,7 @@ extension CQLType {
       value.encode(to: &writer)
     case .tuple(let parts):
       writer.uint8(103)
-      writer.count(parts.count)
-      for part in parts { part.encode(to: &writer) }
+      writer.list(parts) { $1.encode(to: &$0) }
     case .vector(let element, let dimension):
       writer.uint8(105)
       writer.count(dimension)

@@ -18,10 +18,11 @@ public struct CounterUpdate: Equatable, Sendable {
 
   /// Reads the rows that it changes. Counters never expire, so the time is 0: equal commands are decided together.
   public var command: ReadCommand {
-    let rows = Set(mutation.partition.entries.filter { $0.kind == .row }.map(\.clustering))
+    var rows = mutation.partition.entries.compactMap { $0.kind == .row ? $0.clustering : nil }
+    if rows.count > 1 { rows = Set(rows).sorted { $0.lexicographicallyPrecedes($1) } }
     return ReadCommand(
       table: mutation.table, incarnation: mutation.incarnation, scope: .partition(mutation.partition.key),
-      ranges: rows.sorted { $0.lexicographicallyPrecedes($1) }.map(ClusteringRange.init(row:)), nowInSeconds: 0)
+      ranges: rows.map(ClusteringRange.init(row:)), nowInSeconds: 0)
   }
 
   private struct Place: Hashable {
@@ -78,8 +79,7 @@ extension CounterUpdate: ByteCodable {
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    guard let level = Consistency(rawValue: try reader.uint16()) else { throw .badValue("consistency") }
-    consistency = level
+    consistency = try reader.enumeration("consistency")
     mutation = try Mutation(from: &reader)
   }
 }

@@ -209,25 +209,21 @@ extension DataHosts {
 
   /// - Parameter version: the base record's; before 4 nobody could join or leave.
   func encode(to writer: inout ByteWriter, version: UInt8) {
-    writer.count(ids.count)
-    for host in ids { writer.uuid(host) }
+    writer.list(ids)
     guard version >= 4 else { return }
-    writer.count(joined.count)
-    for member in joined { member.encode(to: &writer) }
-    writer.count(left.count)
-    for host in left { writer.uuid(host) }
-    writer.flag(transition != nil)
-    transition?.encode(to: &writer)
+    writer.list(joined)
+    writer.list(left)
+    writer.optional(transition)
     writer.uint32(leastEpoch)
     if version >= 5, let log { writer.uuid(log) }
   }
 
   init(from reader: inout ByteReader, version: UInt8) throws(DecodeError) {
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { ids.append(try reader.uuid()) }
+    ids = try reader.list(max: Self.maxHosts)
     guard version >= 4 else { return }
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { joined.append(try Member(from: &reader)) }
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { left.append(try reader.uuid()) }
-    if try reader.flag() { transition = try Transition(from: &reader) }
+    joined = try reader.list(max: Self.maxHosts)
+    left = try reader.list(max: Self.maxHosts)
+    transition = try reader.optional()
     leastEpoch = try reader.uint32()
     if version >= 5 { log = try reader.uuid() }
   }
@@ -245,8 +241,7 @@ extension HostsChange {
       member.encode(to: &writer)
     case .leave(let hostIDs, let isLost):
       writer.uint8(3)
-      writer.count(hostIDs.count)
-      for hostID in hostIDs { writer.uuid(hostID) }
+      writer.list(hostIDs)
       writer.flag(isLost)
     case .ready(let hostID, let since):
       writer.uint8(4)
@@ -260,17 +255,14 @@ extension HostsChange {
       writer.uint32(since)
     case .abandon(let hostIDs):
       writer.uint8(7)
-      writer.count(hostIDs.count)
-      for hostID in hostIDs { writer.uuid(hostID) }
+      writer.list(hostIDs)
     case .arrive(let arrival):
       writer.uint8(8)
       arrival.encode(to: &writer)
     case .admit(let newcomers, let dead):
       writer.uint8(9)
-      writer.count(newcomers.count)
-      for member in newcomers { member.encode(to: &writer) }
-      writer.count(dead.count)
-      for hostID in dead { writer.uuid(hostID) }
+      writer.list(newcomers)
+      writer.list(dead)
     case .extend(let addition, let since):
       writer.uint8(10)
       addition.encodeNodes(to: &writer)
@@ -279,31 +271,19 @@ extension HostsChange {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
+    let most = DataHosts.maxHosts
     switch try reader.uint8() {
     case 1: self = .join(try Member(from: &reader))
-    case 2:
-      let name = try reader.lengthPrefixedString()
-      self = .replace(name, by: try Member(from: &reader))
-    case 3: self = .leave(try Self.hostIDs(from: &reader), isLost: try reader.flag())
-    case 4:
-      let hostID = try reader.uuid()
-      self = .ready(hostID, since: try reader.uint32())
+    case 2: self = .replace(try reader.lengthPrefixedString(), by: try Member(from: &reader))
+    case 3: self = .leave(try reader.list(max: most), isLost: try reader.flag())
+    case 4: self = .ready(try reader.uuid(), since: try reader.uint32())
     case 5: self = .proceed(since: try reader.uint32())
     case 6: self = .giveUp(since: try reader.uint32())
-    case 7: self = .abandon(try Self.hostIDs(from: &reader))
+    case 7: self = .abandon(try reader.list(max: most))
     case 8: self = .arrive(try Arrival(from: &reader))
-    case 9:
-      var newcomers: [Member] = []
-      for _ in 0..<(try reader.count(max: DataHosts.maxHosts)) { newcomers.append(try Member(from: &reader)) }
-      self = .admit(newcomers, replacing: try Self.hostIDs(from: &reader))
+    case 9: self = .admit(try reader.list(max: most), replacing: try reader.list(max: most))
     case 10: self = .extend(try Transition.Addition(nodesFrom: &reader), since: try reader.uint32())
     default: throw .badValue("topology change")
     }
-  }
-
-  private static func hostIDs(from reader: inout ByteReader) throws(DecodeError) -> [UUID] {
-    var hostIDs: [UUID] = []
-    for _ in 0..<(try reader.count(max: DataHosts.maxHosts)) { hostIDs.append(try reader.uuid()) }
-    return hostIDs
   }
 }

@@ -86,13 +86,26 @@ public struct PartitionKey: Hashable, Sendable {
     self.bytes = bytes
   }
 
+  public func hash(into hasher: inout Hasher) { hasher.combine(bytes: bytes) }
+
   /// The order of a scan: by token, then key.
   public static func precedes(_ a: PartitionKey, _ b: PartitionKey) -> Bool {
     a.token != b.token ? a.token < b.token : a.bytes.lexicographicallyPrecedes(b.bytes)
   }
 }
 
-public struct Partition: Equatable, Sendable {
+extension PartitionKey: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    writer.int64(token)
+    writer.lengthPrefixed(bytes)
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    self.init(token: try reader.int64(), bytes: try reader.lengthPrefixed(max: Partition.maxKeyBytes))
+  }
+}
+
+public struct Partition: ByteCodable, Equatable, Sendable {
   /// The longest partition key or clustering, as Cassandra bounds them.
   public static let maxKeyBytes = 65_535
   static let maxEntries = 4_000_000
@@ -110,8 +123,7 @@ public struct Partition: Equatable, Sendable {
   }
 
   public func encode(to writer: inout ByteWriter) {
-    writer.int64(key.token)
-    writer.lengthPrefixed(key.bytes)
+    key.encode(to: &writer)
     writer.count(entries.count)
     for entry in entries {
       writer.uint8(entry.kind.rawValue)
@@ -121,14 +133,13 @@ public struct Partition: Equatable, Sendable {
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    let token = try reader.int64()
-    key = PartitionKey(token: token, bytes: try reader.lengthPrefixed(max: Self.maxKeyBytes))
+    key = try PartitionKey(from: &reader)
     entries = []
     let count = try reader.count(max: Self.maxEntries)
     // Three bytes are the least an entry takes, so a lying count reserves no memory.
     entries.reserveCapacity(min(count, reader.remaining / 3))
     for _ in 0..<count {
-      guard let kind = EntryKind(rawValue: try reader.uint8()) else { throw .badValue("entry kind") }
+      let kind: EntryKind = try reader.enumeration("entry kind")
       let clustering = try reader.lengthPrefixed(max: 4 * Self.maxKeyBytes)
       entries.append(
         Entry(

@@ -83,8 +83,7 @@ extension IndexLookup: ByteCodable {
     writer.uuid(table)
     writer.uint32(incarnation)
     writer.uint32(index)
-    writer.int64(tokens.first)
-    writer.int64(tokens.last)
+    tokens.encode(to: &writer)
     switch terms {
     case .between(let first, let last):
       writer.uint8(0)
@@ -111,17 +110,14 @@ extension IndexLookup: ByteCodable {
       writer.lengthPrefixed(other.term)
     }
     writer.flag(fingerprints != nil)
-    if let fingerprints { writer.list(fingerprints) { writer, fingerprint in writer.uint32(fingerprint) } }
+    if let fingerprints { writer.list(fingerprints) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     table = try reader.uuid()
     incarnation = try reader.uint32()
     index = try reader.uint32()
-    let first = try reader.int64()
-    let last = try reader.int64()
-    guard first <= last else { throw .badValue("token range") }
-    tokens = TokenRange(first: first, last: last)
+    tokens = try TokenRange(from: &reader)
     switch try reader.uint8() {
     case 0: terms = .between(try reader.lengthPrefixed(), try reader.lengthPrefixed())
     case 1: terms = .nearest(to: try reader.lengthPrefixed())
@@ -141,10 +137,7 @@ extension IndexLookup: ByteCodable {
     for _ in 0..<(try reader.count(max: Self.maxOtherTerms)) {
       otherTerms.append(OtherTerm(index: try reader.uint32(), term: try reader.lengthPrefixed()))
     }
-    guard try reader.flag() else { return }
-    var wanted: [UInt32] = []
-    for _ in 0..<(try reader.count(max: Self.maxFingerprints)) { wanted.append(try reader.uint32()) }
-    fingerprints = wanted
+    if try reader.flag() { fingerprints = try reader.list(max: Self.maxFingerprints) }
   }
 }
 

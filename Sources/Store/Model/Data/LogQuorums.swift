@@ -30,9 +30,7 @@ public struct LogQuorums: Hashable, Sendable {
 
 extension LogQuorums: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
-    writer.list(groups.sorted { $0.lexicographicallyPrecedes($1) }) { writer, group in
-      writer.list(group) { $0.uuid($1) }
-    }
+    writer.list(groups.sorted { $0.lexicographicallyPrecedes($1) }) { $0.list($1) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {

@@ -148,18 +148,16 @@ extension ReadCommand {
     switch scope {
     case .partition(let key):
       writer.uint8(0)
-      Self.encode(key, to: &writer)
+      key.encode(to: &writer)
     case .range(let range, let cursor):
       writer.uint8(cursor == nil ? 1 : cursor?.clustering == nil ? 2 : 3)
-      writer.int64(range.first)
-      writer.int64(range.last)
+      range.encode(to: &writer)
       if let cursor {
-        Self.encode(cursor.key, to: &writer)
+        cursor.key.encode(to: &writer)
         if let clustering = cursor.clustering { writer.lengthPrefixed(clustering) }
       }
     }
-    writer.count(ranges.count)
-    for range in ranges {
+    writer.list(ranges) { writer, range in
       writer.lengthPrefixed(range.start)
       writer.lengthPrefixed(range.end)
     }
@@ -170,21 +168,8 @@ extension ReadCommand {
     writer.varint(UInt64(rowLimit))
     writer.varint(UInt64(rowLimitPerPartition))
     writer.int64(nowInSeconds)
-    if let columns {
-      writer.count(columns.count)
-      for column in columns { writer.varint(UInt64(column)) }
-    }
+    if let columns { writer.list(columns) { $0.varint(UInt64($1)) } }
     workload?.encode(to: &writer)
-  }
-
-  fileprivate static func encode(_ key: PartitionKey, to writer: inout ByteWriter) {
-    writer.int64(key.token)
-    writer.lengthPrefixed(key.bytes)
-  }
-
-  fileprivate static func decodeKey(from reader: inout ByteReader) throws(DecodeError) -> PartitionKey {
-    let token = try reader.int64()
-    return PartitionKey(token: token, bytes: try reader.lengthPrefixed(max: Partition.maxKeyBytes))
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -193,18 +178,16 @@ extension ReadCommand {
     let kind = try reader.uint8()
     let scope: Scope
     switch kind {
-    case 0: scope = .partition(try Self.decodeKey(from: &reader))
+    case 0: scope = .partition(try PartitionKey(from: &reader))
     case 1, 2, 3:
-      let first = try reader.int64()
-      let last = try reader.int64()
-      guard first <= last else { throw .badValue("token range") }
+      let range = try TokenRange(from: &reader)
       var cursor: ReadCursor?
       if kind > 1 {
-        let key = try Self.decodeKey(from: &reader)
+        let key = try PartitionKey(from: &reader)
         cursor = ReadCursor(
           key: key, clustering: kind == 3 ? try reader.lengthPrefixed(max: 4 * Partition.maxKeyBytes) : nil)
       }
-      scope = .range(TokenRange(first: first, last: last), after: cursor)
+      scope = .range(range, after: cursor)
     default: throw .badValue("read scope")
     }
     var ranges: [ClusteringRange] = []
@@ -225,12 +208,10 @@ extension ReadCommand {
   }
 
   private static func decodeColumns(from reader: inout ByteReader) throws(DecodeError) -> [UInt16] {
-    var columns: [UInt16] = []
-    for _ in 0..<(try reader.count(max: Int(UInt16.max) + 1)) {
+    try reader.list(max: Int(UInt16.max) + 1) { (reader: inout ByteReader) throws(DecodeError) in
       guard let column = UInt16(exactly: try reader.varint()) else { throw .badValue("column id") }
-      columns.append(column)
+      return column
     }
-    return columns
   }
 }
 
@@ -257,16 +238,14 @@ public struct ReadResponse: ByteCodable, Equatable, Sendable {
 
   public func encode(to writer: inout ByteWriter) {
     writer.uint8(hasMore ? (statedEnd == nil ? 1 : 2) : 0)
-    writer.count(partitions.count)
-    for partition in partitions { partition.encode(to: &writer) }
+    writer.list(partitions)
     if hasMore { statedEnd?.encode(to: &writer) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     let more = try reader.uint8()
     hasMore = more != 0
-    partitions = []
-    for _ in 0..<(try reader.count(max: Self.maxPartitions)) { partitions.append(try Partition(from: &reader)) }
+    partitions = try reader.list(max: Self.maxPartitions)
     if more == 2 { statedEnd = try ReadCursor(from: &reader) }
   }
 }
@@ -294,13 +273,13 @@ extension Entry {
 
 extension ReadCursor: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
-    ReadCommand.encode(key, to: &writer)
+    key.encode(to: &writer)
     writer.flag(clustering != nil)
     if let clustering { writer.lengthPrefixed(clustering) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    key = try ReadCommand.decodeKey(from: &reader)
+    key = try PartitionKey(from: &reader)
     clustering = try reader.flag() ? try reader.lengthPrefixed(max: 4 * Partition.maxKeyBytes) : nil
   }
 }

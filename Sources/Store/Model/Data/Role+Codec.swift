@@ -8,48 +8,32 @@ extension Roles: TaggedSection {
   var isEmpty: Bool { byName.isEmpty }
 
   func encode(to writer: inout ByteWriter) {
-    writer.count(byName.count)
-    for (name, role) in byName.sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(name)
+    writer.dictionary(byName) { writer, role in
       writer.flag(role.isSuperuser)
       writer.flag(role.canLogIn)
       writer.lengthPrefixed(role.password)
-      role.memberships.encode(to: &writer)
-      writer.count(role.permissions.count)
-      for (resource, permissions) in role.permissions.sorted(by: { $0.key < $1.key }) {
-        writer.lengthPrefixed(resource)
-        permissions.encode(to: &writer)
-      }
+      writer.list(role.memberships.sorted())
+      writer.dictionary(role.permissions) { $0.list($1.sorted()) }
     }
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     self.init()
-    for _ in 0..<(try reader.count(max: Roles.maxCount)) {
-      let name = try reader.lengthPrefixedString()
+    byName = try reader.dictionary(max: Roles.maxCount) { (reader: inout ByteReader) throws(DecodeError) in
       var role = Role()
       role.isSuperuser = try reader.flag()
       role.canLogIn = try reader.flag()
       role.password = try reader.lengthPrefixedString()
       role.memberships = try Set(from: &reader)
-      for _ in 0..<(try reader.count(max: Schema.maxTables)) {
-        let resource = try reader.lengthPrefixedString()
-        role.permissions[resource] = try Set(from: &reader)
-      }
-      byName[name] = role
+      role.permissions = try reader.dictionary(max: Schema.maxTables, Set<String>.init(from:))
+      return role
     }
   }
 }
 
 extension Set<String> {
-  fileprivate func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for text in sorted() { writer.lengthPrefixed(text) }
-  }
-
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
-    self = []
-    for _ in 0..<(try reader.count(max: Roles.maxCount)) { insert(try reader.lengthPrefixedString()) }
+    self.init(try reader.list(max: Roles.maxCount) as [String])
   }
 }
 
@@ -57,7 +41,7 @@ extension RoleGrant: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     writer.lengthPrefixed(role)
     writer.lengthPrefixed(resource)
-    permissions.encode(to: &writer)
+    writer.list(permissions.sorted())
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -114,16 +98,15 @@ extension RoleChange {
 
 extension RoleChange.Options {
   fileprivate func encode(to writer: inout ByteWriter) {
-    writer.optionalFlag(isSuperuser)
-    writer.optionalFlag(canLogIn)
-    writer.flag(password != nil)
-    if let password { writer.lengthPrefixed(password) }
+    writer.optional(isSuperuser)
+    writer.optional(canLogIn)
+    writer.optional(password)
   }
 
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
     self.init()
-    isSuperuser = try reader.flag() ? try reader.flag() : nil
-    canLogIn = try reader.flag() ? try reader.flag() : nil
-    password = try reader.flag() ? try reader.lengthPrefixedString() : nil
+    isSuperuser = try reader.optional()
+    canLogIn = try reader.optional()
+    password = try reader.optional()
   }
 }

@@ -9,13 +9,10 @@ extension Schema {
   static let maxOptions = 1_000
 
   func encode(to writer: inout ByteWriter) {
-    writer.count(keyspaces.count)
-    for (_, keyspace) in keyspaces.sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(keyspace.name)
+    writer.dictionary(keyspaces) { writer, keyspace in
       keyspace.replication.encode(to: &writer)
       writer.flag(keyspace.durableWrites)
-      writer.count(keyspace.tables.count)
-      for (_, table) in keyspace.tables.sorted(by: { $0.key < $1.key }) { writer.append(table.encoded) }
+      writer.list(keyspace.tables.sorted { $0.key < $1.key }) { $0.append($1.value.encoded) }
     }
   }
 

@@ -23,9 +23,7 @@ struct SchemaAdditions: TaggedSection {
   func encode(to writer: inout ByteWriter) {
     let sorted = types.values.flatMap(\.values).sorted { ($0.keyspace, $0.name) < ($1.keyspace, $1.name) }
     writer.list(sorted) { $1.encode(to: &$0) }
-    writer.count(attachments.count)
-    for (id, attached) in attachments.sorted(by: { $0.key < $1.key }) {
-      writer.uuid(id)
+    writer.dictionary(attachments) { writer, attached in
       writer.list(attached.indexes) { $1.encode(to: &$0) }
       writer.list(attached.views) { $1.encode(to: &$0) }
       attached.masks.encode(to: &writer)
@@ -37,14 +35,12 @@ struct SchemaAdditions: TaggedSection {
       let type = try UserType(from: &reader)
       types[type.keyspace, default: [:]][type.name] = type
     }
-    for _ in 0..<(try reader.count(max: Schema.maxTables)) {
-      let id = try reader.uuid()
+    attachments = try reader.dictionary(max: Schema.maxTables) { (reader: inout ByteReader) throws(DecodeError) in
       var attached = TableAttachments()
-      let most = TableAttachments.maxIndexes
-      for _ in 0..<(try reader.count(max: most)) { attached.indexes.append(try Index(from: &reader)) }
-      for _ in 0..<(try reader.count(max: most)) { attached.views.append(try View(from: &reader)) }
+      attached.indexes = try reader.list(max: TableAttachments.maxIndexes, Index.init(from:))
+      attached.views = try reader.list(max: TableAttachments.maxIndexes, View.init(from:))
       attached.masks = try [String: ColumnMask](from: &reader)
-      attachments[id] = attached
+      return attached
     }
   }
 }
@@ -56,19 +52,16 @@ extension Index {
     writer.uint8(kind.rawValue)
     writer.uint8(target.rawValue)
     writer.lengthPrefixed(column)
-    options.encode(to: &writer)
+    writer.dictionary(options)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     name = try reader.lengthPrefixedString()
     id = try reader.uint32()
-    guard let kind = Kind(rawValue: try reader.uint8()), let target = Target(rawValue: try reader.uint8()) else {
-      throw .badValue("index")
-    }
-    self.kind = kind
-    self.target = target
+    kind = try reader.enumeration("index")
+    target = try reader.enumeration("index")
     column = try reader.lengthPrefixedString()
-    options = try [String: String](from: &reader)
+    options = try reader.dictionary(max: Schema.maxOptions)
   }
 }
 
@@ -77,12 +70,12 @@ extension View {
     writer.lengthPrefixed(name)
     writer.uuid(id)
     writer.uint32(indexID)
-    writer.list(partitionKey) { $0.lengthPrefixed($1) }
+    writer.list(partitionKey)
     writer.list(clustering) { writer, part in
       writer.lengthPrefixed(part.column)
       writer.flag(part.isDescending)
     }
-    writer.list(selected ?? []) { $0.lengthPrefixed($1) }
+    writer.list(selected ?? [])
     writer.list(restrictions) { writer, restriction in
       writer.lengthPrefixed(restriction.column)
       writer.lengthPrefixed(restriction.text)
@@ -95,16 +88,15 @@ extension View {
     id = try reader.uuid()
     indexID = try reader.uint32()
     let most = Schema.maxColumns
-    for _ in 0..<(try reader.count(max: most)) { partitionKey.append(try reader.lengthPrefixedString()) }
+    partitionKey = try reader.list(max: most)
     for _ in 0..<(try reader.count(max: most)) {
       clustering.append(Clustering(column: try reader.lengthPrefixedString(), isDescending: try reader.flag()))
     }
-    var names: [String] = []
-    for _ in 0..<(try reader.count(max: most)) { names.append(try reader.lengthPrefixedString()) }
+    let names: [String] = try reader.list(max: most)
     selected = names.isEmpty ? nil : names
     for _ in 0..<(try reader.count(max: most)) {
-      let column = try reader.lengthPrefixedString()
-      restrictions.append(Restriction(column: column, text: try reader.lengthPrefixedString()))
+      restrictions.append(
+        Restriction(column: try reader.lengthPrefixedString(), text: try reader.lengthPrefixedString()))
     }
     options = try TableOptions(from: &reader)
   }
@@ -114,9 +106,7 @@ extension [String: ColumnMask] {
   private static let maxArguments = 8
 
   func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for (column, mask) in sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(column)
+    writer.dictionary(self) { writer, mask in
       writer.lengthPrefixed(mask.function)
       writer.list(mask.arguments) { writer, argument in
         writer.flag(argument != nil)
@@ -126,14 +116,12 @@ extension [String: ColumnMask] {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    self = [:]
-    for _ in 0..<(try reader.count(max: Schema.maxColumns)) {
-      let column = try reader.lengthPrefixedString()
+    self = try reader.dictionary(max: Schema.maxColumns) { (reader: inout ByteReader) throws(DecodeError) in
       var mask = ColumnMask(function: try reader.lengthPrefixedString(), arguments: [])
       for _ in 0..<(try reader.count(max: Self.maxArguments)) {
         mask.arguments.append(try reader.flag() ? try reader.lengthPrefixed() : nil)
       }
-      self[column] = mask
+      return mask
     }
   }
 }

@@ -2,6 +2,7 @@
 // timestamp. Version 3, where somebody who makes something is to have it, names him. Version 4 adds column masks.
 
 import Base
+import Ring
 
 extension SchemaChange: ByteCodable {
   static let formatVersion: UInt8 = 4
@@ -46,7 +47,7 @@ extension SchemaChange.Action {
     case .alterKeyspace(let replication, let durableWrites):
       writer.uint8(2)
       replication.encode(to: &writer)
-      writer.optionalFlag(durableWrites)
+      writer.optional(durableWrites)
     case .dropKeyspace: writer.uint8(3)
     case .createTable(let id, let columns, let options):
       writer.uint8(4)
@@ -111,9 +112,7 @@ extension SchemaChange.Action {
   fileprivate init(from reader: inout ByteReader, version: UInt8) throws(DecodeError) {
     switch try reader.uint8() {
     case 1: self = .createKeyspace(try Replication(from: &reader), durableWrites: try reader.flag())
-    case 2:
-      self = .alterKeyspace(
-        try ReplicationChange(from: &reader), durableWrites: try reader.flag() ? try reader.flag() : nil)
+    case 2: self = .alterKeyspace(try ReplicationChange(from: &reader), durableWrites: try reader.optional())
     case 3: self = .dropKeyspace
     case 4:
       let id = try reader.uuid()
@@ -127,9 +126,8 @@ extension SchemaChange.Action {
     case 11: self = .raiseLevel(try FeatureLevel(from: &reader))
     case 12: self = .renameTable(id: try reader.uuid(), to: try reader.lengthPrefixedString())
     case 13:
-      var fields: [UserType.Field] = []
-      for _ in 0..<(try reader.count(max: UserType.maxFields)) { fields.append(try UserType.Field(from: &reader)) }
-      self = .createType(fields)
+      let field = { (reader: inout ByteReader) throws(DecodeError) in try UserType.Field(from: &reader) }
+      self = .createType(try reader.list(max: UserType.maxFields, field))
     case 14: self = .addField(try UserType.Field(from: &reader), ifNotExists: try reader.flag())
     case 15: self = .renameFields(try [TableAlteration.Rename](from: &reader), ifExists: try reader.flag())
     case 16: self = .dropType
@@ -144,13 +142,6 @@ extension SchemaChange.Action {
   }
 }
 
-extension ByteWriter {
-  mutating func optionalFlag(_ value: Bool?) {
-    flag(value != nil)
-    if let value { flag(value) }
-  }
-}
-
 extension ReplicationChange {
   fileprivate func encode(to writer: inout ByteWriter) {
     switch self {
@@ -160,23 +151,21 @@ extension ReplicationChange {
       writer.count(factor)
     case .networkTopology(let factors, let common, let datacenters):
       writer.uint8(2)
-      factors.encode(to: &writer)
+      writer.dictionary(factors) { $0.count($1) }
       writer.flag(common != nil)
       if let common { writer.count(common) }
-      writer.count(datacenters.count)
-      for datacenter in datacenters.sorted() { writer.lengthPrefixed(datacenter) }
+      writer.list(datacenters.sorted())
     }
   }
 
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
     switch try reader.uint8() {
     case 0: self = .unchanged
-    case 1: self = .simple(factor: try reader.count(max: Replication.maxEncodedFactor))
+    case 1: self = .simple(factor: try reader.count(max: Placement.maxFactor))
     case 2:
-      let factors = try [String: Int](from: &reader)
-      let common = try reader.flag() ? try reader.count(max: Replication.maxEncodedFactor) : nil
-      var datacenters: Set<String> = []
-      for _ in 0..<(try reader.count(max: Schema.maxOptions)) { datacenters.insert(try reader.lengthPrefixedString()) }
+      let factors = try reader.factors(max: Schema.maxOptions)
+      let common = try reader.flag() ? try reader.count(max: Placement.maxFactor) : nil
+      let datacenters = Set<String>(try reader.list(max: Schema.maxOptions))
       self = .networkTopology(factors: factors, common: common, datacenters: datacenters)
     default: throw .badValue("replication change")
     }
@@ -193,10 +182,8 @@ extension TableAlteration {
     case .dropColumns(let names, let timestamp, let ifExists):
       writer.uint8(2)
       writer.flag(ifExists)
-      writer.flag(timestamp != nil)
-      if let timestamp { writer.int64(timestamp) }
-      writer.count(names.count)
-      for name in names { writer.lengthPrefixed(name) }
+      writer.optional(timestamp)
+      writer.list(names)
     case .renameColumns(let renames, let ifExists):
       writer.uint8(3)
       writer.flag(ifExists)
@@ -221,10 +208,8 @@ extension TableAlteration {
     switch kind {
     case 1: self = .addColumns(try [Column](from: &reader), ifNotExists: isConditional)
     case 2:
-      let hasTimestamp = version >= 2 ? try reader.flag() : false
-      let timestamp = hasTimestamp ? try reader.int64() : nil
-      var names: [String] = []
-      for _ in 0..<(try reader.count(max: Schema.maxColumns)) { names.append(try reader.lengthPrefixedString()) }
+      let timestamp: Int64? = version >= 2 ? try reader.optional() : nil
+      let names: [String] = try reader.list(max: Schema.maxColumns)
       self = .dropColumns(names, timestampMicroseconds: timestamp, ifExists: isConditional)
     case 3: self = .renameColumns(try [Rename](from: &reader), ifExists: isConditional)
     case 5: self = .setMask(column: try reader.lengthPrefixedString(), ifExists: isConditional)
@@ -235,37 +220,32 @@ extension TableAlteration {
 
 extension [TableAlteration.Rename] {
   fileprivate func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for rename in self {
+    writer.list(self) { writer, rename in
       writer.lengthPrefixed(rename.from)
       writer.lengthPrefixed(rename.to)
     }
   }
 
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
-    self = []
-    for _ in 0..<(try reader.count(max: Schema.maxColumns)) {
-      append(TableAlteration.Rename(from: try reader.lengthPrefixedString(), to: try reader.lengthPrefixedString()))
+    self = try reader.list(max: Schema.maxColumns) { (reader: inout ByteReader) throws(DecodeError) in
+      TableAlteration.Rename(from: try reader.lengthPrefixedString(), to: try reader.lengthPrefixedString())
     }
   }
 }
 
 extension TableOptionsChange {
   fileprivate func encode(to writer: inout ByteWriter) {
-    writer.flag(comment != nil)
-    if let comment { writer.lengthPrefixed(comment) }
-    writer.flag(defaultTimeToLiveSeconds != nil)
-    if let defaultTimeToLiveSeconds { writer.int32(defaultTimeToLiveSeconds) }
-    writer.flag(gcGraceSeconds != nil)
-    if let gcGraceSeconds { writer.int32(gcGraceSeconds) }
-    others.encode(to: &writer)
+    writer.optional(comment)
+    writer.optional(defaultTimeToLiveSeconds)
+    writer.optional(gcGraceSeconds)
+    writer.dictionary(others)
   }
 
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
-    comment = try reader.flag() ? try reader.lengthPrefixedString() : nil
-    defaultTimeToLiveSeconds = try reader.flag() ? try reader.int32() : nil
-    gcGraceSeconds = try reader.flag() ? try reader.int32() : nil
-    others = try [String: String](from: &reader)
+    comment = try reader.optional()
+    defaultTimeToLiveSeconds = try reader.optional()
+    gcGraceSeconds = try reader.optional()
+    others = try reader.dictionary(max: Schema.maxOptions)
   }
 }
 
@@ -277,8 +257,7 @@ extension SchemaConflict {
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    guard let reason = Reason(rawValue: try reader.uint8()) else { throw .badValue("schema conflict") }
-    self.reason = reason
+    reason = try reader.enumeration("schema conflict")
     column = try reader.lengthPrefixedString()
     other = try reader.lengthPrefixedString()
   }

@@ -2,62 +2,22 @@
 // that equal schemas are equal bytes.
 
 import Base
-
-extension [String: Int] {
-  func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for (name, number) in sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(name)
-      writer.count(number)
-    }
-  }
-
-  /// Factors of a replication.
-  init(from reader: inout ByteReader) throws(DecodeError) {
-    self = [:]
-    for _ in 0..<(try reader.count(max: Schema.maxOptions)) {
-      let name = try reader.lengthPrefixedString()
-      self[name] = try reader.count(max: Replication.maxEncodedFactor)
-    }
-  }
-}
-
-extension [String: String] {
-  func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for (name, text) in sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(name)
-      writer.lengthPrefixed(text)
-    }
-  }
-
-  init(from reader: inout ByteReader) throws(DecodeError) {
-    self = [:]
-    for _ in 0..<(try reader.count(max: Schema.maxOptions)) {
-      let name = try reader.lengthPrefixedString()
-      self[name] = try reader.lengthPrefixedString()
-    }
-  }
-}
+import Ring
 
 extension Replication {
-  static let maxEncodedFactor = 1_000_000
-
   func encode(to writer: inout ByteWriter) {
     writer.uint8(strategy.rawValue)
-    factors.encode(to: &writer)
+    writer.dictionary(factors) { $0.count($1) }
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    guard let strategy = Strategy(rawValue: try reader.uint8()) else { throw .badValue("strategy") }
-    self.init(strategy: strategy, factors: try [String: Int](from: &reader))
+    self.init(strategy: try reader.enumeration("strategy"), factors: try reader.factors(max: Schema.maxOptions))
   }
 }
 
 extension [Column] {
   func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for column in self {
+    writer.list(self) { writer, column in
       writer.lengthPrefixed(column.name)
       column.type.encode(to: &writer)
       writer.uint8(column.kind.rawValue)
@@ -68,15 +28,11 @@ extension [Column] {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    self = []
-    for _ in 0..<(try reader.count(max: Schema.maxColumns)) {
-      let name = try reader.lengthPrefixedString()
-      let type = try CQLType(from: &reader)
-      guard let kind = ColumnKind(rawValue: try reader.uint8()) else { throw .badValue("column kind") }
-      let position = try reader.count(max: Schema.maxColumns)
-      let id = try reader.uint16()
-      append(
-        Column(name: name, type: type, kind: kind, position: position, id: id, isDescending: try reader.flag()))
+    self = try reader.list(max: Schema.maxColumns) { (reader: inout ByteReader) throws(DecodeError) in
+      Column(
+        name: try reader.lengthPrefixedString(), type: try CQLType(from: &reader),
+        kind: try reader.enumeration("column kind"), position: try reader.count(max: Schema.maxColumns),
+        id: try reader.uint16(), isDescending: try reader.flag())
     }
   }
 }
@@ -86,13 +42,13 @@ extension TableOptions {
     writer.lengthPrefixed(comment)
     writer.int32(defaultTimeToLiveSeconds)
     writer.int32(gcGraceSeconds)
-    others.encode(to: &writer)
+    writer.dictionary(others)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     comment = try reader.lengthPrefixedString()
     defaultTimeToLiveSeconds = try reader.int32()
     gcGraceSeconds = try reader.int32()
-    others = try [String: String](from: &reader)
+    others = try reader.dictionary(max: Schema.maxOptions)
   }
 }

@@ -6,16 +6,8 @@ extension ServiceLevels: TaggedSection {
   static var tag: UInt8 { 9 }
 
   func encode(to writer: inout ByteWriter) {
-    writer.count(byName.count)
-    for level in all {
-      writer.lengthPrefixed(level.name)
-      level.options.encode(to: &writer)
-    }
-    writer.count(byRole.count)
-    for (role, name) in byRole.sorted(by: { $0.key < $1.key }) {
-      writer.lengthPrefixed(role)
-      writer.lengthPrefixed(name)
-    }
+    writer.dictionary(byName) { $1.options.encode(to: &$0) }
+    writer.dictionary(byRole)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
@@ -24,10 +16,7 @@ extension ServiceLevels: TaggedSection {
       let name = try reader.lengthPrefixedString()
       byName[name] = ServiceLevel(name: name, try [ServiceLevel.Option](from: &reader))
     }
-    for _ in 0..<(try reader.count(max: Roles.maxCount)) {
-      let role = try reader.lengthPrefixedString()
-      byRole[role] = try reader.lengthPrefixedString()
-    }
+    byRole = try reader.dictionary(max: Roles.maxCount)
   }
 }
 
@@ -69,8 +58,7 @@ extension ServiceLevelChange {
 
 extension [ServiceLevel.Option] {
   fileprivate func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for option in self {
+    writer.list(self) { writer, option in
       switch option {
       case .shares(let shares):
         writer.uint8(1)

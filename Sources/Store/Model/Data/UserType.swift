@@ -64,8 +64,7 @@ extension UserType {
   func encode(to writer: inout ByteWriter) {
     writer.lengthPrefixed(keyspace)
     writer.lengthPrefixed(name)
-    writer.count(fields.count)
-    for field in fields { field.encode(to: &writer) }
+    writer.list(fields) { $1.encode(to: &$0) }
   }
 
   init(from reader: inout ByteReader, depth: Int = 0) throws(DecodeError) {

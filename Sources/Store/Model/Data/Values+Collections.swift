@@ -124,10 +124,7 @@ extension Values {
 
   /// A list of which some elements are null: only what times to live look like, no value that may be stored.
   public static func listWithNulls(_ elements: [[UInt8]?]) -> [UInt8] {
-    var writer = ByteWriter()
-    writer.int32(Int32(clamping: elements.count))
-    writer.append(tuple(elements))
-    return writer.bytes
+    int(Int32(clamping: elements.count)) + tuple(elements)
   }
 
   /// A map of keys and values in turn.
@@ -161,31 +158,25 @@ extension CQLType {
   /// A set's elements in its order, each once; of those that compare equal (1.0 and 1.00) the first stays.
   public func sortedSet(_ elements: [[UInt8]]) -> [[UInt8]] {
     guard let key = keyType else { preconditionFailure("\(self) is no set") }
-    var sorted: [[UInt8]] = []
-    for element in key.sortedDistinct(elements) {
-      if let last = sorted.last, key.compare(last, element) == 0 { continue }
-      sorted.append(element)
-    }
-    return sorted
+    return key.ordered(elements, by: { $0[...] }, merge: { _, _ in })
   }
 
   /// A map's entries in the order of its keys, keys and values in turn; of equal keys the last stays.
   public func sortedMap(_ entries: [(key: [UInt8], value: [UInt8])]) -> [[UInt8]] {
     guard let key = keyType else { preconditionFailure("\(self) is no map") }
-    let ordered = entries.enumerated().sorted { a, b in
-      let order = key.compare(a.element.key, b.element.key)
-      return order != 0 ? order < 0 : a.offset < b.offset
+    return key.ordered(entries, by: { $0.key[...] }, merge: { $0.value = $1.value }).flatMap { [$0.key, $0.value] }
+  }
+
+  /// Items in the order of their keys of this type. A later item with an equal key is merged into the first.
+  private func ordered<Item>(
+    _ items: [Item], by key: (Item) -> ArraySlice<UInt8>, merge: (inout Item, Item) -> Void
+  ) -> [Item] {
+    var sorted: [Item] = []
+    for item in items.sorted(by: { compare(key($0), key($1)) < 0 }) {
+      let isRepeated = sorted.last.map { compare(key($0), key(item)) == 0 } ?? false
+      if isRepeated { merge(&sorted[sorted.count - 1], item) } else { sorted.append(item) }
     }
-    var parts: [[UInt8]] = []
-    for (_, entry) in ordered {
-      if parts.count >= 2, key.compare(parts[parts.count - 2], entry.key) == 0 {
-        parts[parts.count - 1] = entry.value
-      } else {
-        parts.append(entry.key)
-        parts.append(entry.value)
-      }
-    }
-    return parts
+    return sorted
   }
 
   /// Whether keys of this type are in order, each once.
@@ -211,7 +202,7 @@ extension CQLType {
     let keyType = keyType
     // Cells are ordered by their paths' bytes, which is the order of a list and of text.
     if let keyType, !keyType.isBytewise, !keyType.ascends(elements, in: bytes[...]) {
-      elements = keyType.sortedByKey(elements, in: bytes)
+      elements = keyType.ordered(elements, by: { bytes[$0.key] }, merge: { $0.value = $1.value })
     }
     let hasValues = keyType == nil || isMap
     writer.reserve(elements.reduce(4) { $0 + 8 + $1.key.count + $1.value.count })
@@ -221,19 +212,6 @@ extension CQLType {
       if hasValues { writer.value(bytes, element.value) }
     }
     return true
-  }
-
-  /// As `sortedMap`, for keys of this type.
-  private func sortedByKey(_ elements: [ElementSpan], in bytes: [UInt8]) -> [ElementSpan] {
-    var sorted: [ElementSpan] = []
-    for element in elements.sorted(by: { compare(bytes[$0.key], bytes[$1.key]) < 0 }) {
-      if let last = sorted.last, compare(bytes[last.key], bytes[element.key]) == 0 {
-        sorted[sorted.count - 1].value = element.value
-      } else {
-        sorted.append(element)
-      }
-    }
-    return sorted
   }
 }
 

@@ -78,6 +78,25 @@ struct TimeScanner {
   }
 }
 
+extension Values {
+  /// Cassandra's unsigned vint: its first byte has as many leading ones as bytes follow (VIntCoding.java).
+  static func vInt(_ value: UInt64) -> [UInt8] {
+    let extra = min(8, max(0, (63 - value.leadingZeroBitCount) / 7))
+    if extra == 8 { return [0xFF] + bigEndian(value, bytes: 8) }
+    var bytes = bigEndian(value, bytes: extra + 1)
+    bytes[0] |= ~UInt8(0xFF >> extra)
+    return bytes
+  }
+
+  static func takeVInt(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
+    guard let first = rest.popFirst() else { return nil }
+    let extra = (~first).leadingZeroBitCount
+    guard rest.count >= extra else { return nil }
+    defer { rest.removeFirst(extra) }
+    return rest.prefix(extra).reduce(UInt64(first & UInt8(0xFF >> extra))) { $0 << 8 | UInt64($1) }
+  }
+}
+
 /// Months, days and nanoseconds, all of one sign.
 public struct CQLDuration: Equatable, Sendable {
   public var months: Int32
@@ -110,25 +129,10 @@ public struct CQLDuration: Equatable, Sendable {
     Self.bytes(Int64(months)) + Self.bytes(Int64(days)) + Self.bytes(nanoseconds)
   }
 
-  /// The count of leading ones of the first byte says how many bytes follow (VIntCoding.java).
-  private static func bytes(_ value: Int64) -> [UInt8] {
-    let raw = UInt64(bitPattern: (value << 1) ^ (value >> 63))
-    let bits = 64 - raw.leadingZeroBitCount
-    let extra = min(8, max(0, (bits - 1) / 7))
-    if extra == 8 { return [0xFF] + Values.bigEndian(raw, bytes: 8) }
-    var bytes = Values.bigEndian(raw, bytes: extra + 1)
-    bytes[0] |= extra == 0 ? 0 : ~UInt8(0xFF >> extra)
-    return bytes
-  }
+  private static func bytes(_ value: Int64) -> [UInt8] { Values.vInt(UInt64(bitPattern: (value << 1) ^ (value >> 63))) }
 
   private static func takeInteger(_ rest: inout ArraySlice<UInt8>) -> Int64? {
-    guard let first = rest.popFirst() else { return nil }
-    let extra = (~first).leadingZeroBitCount
-    guard rest.count >= extra else { return nil }
-    var raw = extra >= 8 ? 0 : UInt64(first & UInt8(0xFF >> extra))
-    for byte in rest.prefix(extra) { raw = raw << 8 | UInt64(byte) }
-    rest = rest.dropFirst(extra)
-    return Int64(bitPattern: raw >> 1) ^ -Int64(bitPattern: raw & 1)
+    Values.takeVInt(&rest).map { Int64(bitPattern: $0 >> 1) ^ -Int64(bitPattern: $0 & 1) }
   }
 
   // MARK: - Text

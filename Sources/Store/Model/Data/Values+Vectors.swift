@@ -41,15 +41,15 @@ extension CQLType {
       return (0..<dimension).map { Array(bytes[($0 * length)..<(($0 + 1) * length)]) }
     }
     var elements: [[UInt8]] = []
-    var offset = 0
+    var rest = bytes[...]
     for _ in 0..<dimension {
-      guard let length = Self.unsignedVInt(bytes, &offset), length <= UInt64(bytes.count - offset) else {
+      guard let length = Values.takeVInt(&rest), length <= rest.count else {
         throw ValueError("Not enough bytes to read a \(self)")
       }
-      elements.append(Array(bytes[offset..<(offset + Int(length))]))
-      offset += Int(length)
+      elements.append(Array(rest.prefix(Int(length))))
+      rest.removeFirst(Int(length))
     }
-    guard offset == bytes.count else { throw ValueError("Unexpected extraneous bytes after vector value") }
+    guard rest.isEmpty else { throw ValueError("Unexpected extraneous bytes after vector value") }
     return elements
   }
 
@@ -59,32 +59,10 @@ extension CQLType {
     precondition(elements.count == dimension, "\(elements.count) elements for \(self)")
     var bytes: [UInt8] = []
     for part in elements {
-      if element.vectorElementBytes == nil { Self.appendUnsignedVInt(UInt64(part.count), to: &bytes) }
+      if element.vectorElementBytes == nil { bytes += Values.vInt(UInt64(part.count)) }
       bytes += part
     }
     return bytes
-  }
-
-  /// Cassandra's unsigned vint: as many leading ones in the first byte as bytes follow it.
-  private static func unsignedVInt(_ bytes: [UInt8], _ offset: inout Int) -> UInt64? {
-    guard offset < bytes.count else { return nil }
-    let first = bytes[offset]
-    let extra = (~first).leadingZeroBitCount
-    guard offset + extra < bytes.count else { return nil }
-    var value = extra >= 7 ? 0 : UInt64(first) & (0xFF >> UInt64(extra))
-    for index in 0..<extra { value = value << 8 | UInt64(bytes[offset + 1 + index]) }
-    offset += 1 + extra
-    return value
-  }
-
-  private static func appendUnsignedVInt(_ value: UInt64, to bytes: inout [UInt8]) {
-    var extra = 0
-    while extra < 8, value >> UInt64(7 * (extra + 1)) != 0 { extra += 1 }
-    let big = Values.bigEndian(value, bytes: 8).suffix(extra)
-    let mark: UInt64 = extra == 0 ? 0 : ~(0xFF >> UInt64(extra)) & 0xFF
-    let top = extra == 8 ? 0 : value >> UInt64(8 * extra)
-    bytes.append(UInt8(truncatingIfNeeded: mark | top))
-    bytes += big
   }
 
   func validateVector(_ bytes: [UInt8]) throws(ValueError) {

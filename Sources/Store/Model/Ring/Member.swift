@@ -38,7 +38,7 @@ public struct Member: Hashable, Sendable {
   }
 }
 
-extension Member {
+extension Member: ByteCodable {
   static let maxTextBytes = 256
   static let maxTokens = 4096
 
@@ -50,8 +50,7 @@ extension Member {
     writer.uint16(internodePort)
     writer.lengthPrefixed(datacenter)
     writer.lengthPrefixed(rack)
-    writer.count(tokens.count)
-    for token in tokens { writer.int64(token) }
+    writer.list(tokens)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -62,8 +61,7 @@ extension Member {
     internodePort = try reader.uint16()
     datacenter = try reader.lengthPrefixedString(max: Self.maxTextBytes)
     rack = try reader.lengthPrefixedString(max: Self.maxTextBytes)
-    tokens = []
-    for _ in 0..<(try reader.count(max: Self.maxTokens)) { tokens.append(try reader.int64()) }
+    tokens = try reader.list(max: Self.maxTokens)
   }
 }
 

@@ -25,7 +25,7 @@ public enum Placement: Hashable, Sendable {
 
 extension Placement {
   private static let maxDatacenters = 1_000
-  private static let maxFactor = 1_000_000
+  public static let maxFactor = 1_000_000
 
   func encode(to writer: inout ByteWriter) {
     switch self {
@@ -34,26 +34,24 @@ extension Placement {
       writer.count(factor)
     case .networkTopology(let factors):
       writer.uint8(2)
-      writer.count(factors.count)
-      // Equal schemas are equal bytes.
-      for (name, factor) in factors.sorted(by: { $0.key < $1.key }) {
-        writer.lengthPrefixed(name)
-        writer.count(factor)
-      }
+      writer.dictionary(factors) { $0.count($1) }
     }
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     switch try reader.uint8() {
     case 1: self = .simple(try reader.count(max: Self.maxFactor))
-    case 2:
-      var factors: [String: Int] = [:]
-      for _ in 0..<(try reader.count(max: Self.maxDatacenters)) {
-        let name = try reader.lengthPrefixedString()
-        factors[name] = try reader.count(max: Self.maxFactor)
-      }
-      self = .networkTopology(factors)
+    case 2: self = .networkTopology(try reader.factors(max: Self.maxDatacenters))
     default: throw .badValue("placement")
+    }
+  }
+}
+
+extension ByteReader {
+  /// Replication factors, by name.
+  public mutating func factors(max: Int) throws(DecodeError) -> [String: Int] {
+    try dictionary(max: max) { (reader: inout ByteReader) throws(DecodeError) in
+      try reader.count(max: Placement.maxFactor)
     }
   }
 }

@@ -151,7 +151,7 @@ public struct Transition: Hashable, Sendable {
   }
 }
 
-extension Transition {
+extension Transition: ByteCodable {
   static let maxHosts = 10_000
   /// Set in the step's byte if `resumes` and `addition` follow.
   private static let extendedFlag: UInt8 = 0x80
@@ -167,8 +167,7 @@ extension Transition {
     writer.uint8(step.rawValue | (isExtended ? Self.extendedFlag : 0))
     writer.uint32(since)
     writer.uint32(settled ?? 0)
-    writer.count(ready.count)
-    for host in ready { writer.uuid(host) }
+    writer.list(ready)
     guard isExtended else { return }
     writer.uint32(resumes ?? 0)
     writer.flag(addition != nil)
@@ -190,7 +189,7 @@ extension Transition {
     self.step = step
     let settled = try reader.uint32()
     self.settled = settled == 0 ? nil : settled
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { ready.append(try reader.uuid()) }
+    ready = try reader.list(max: Self.maxHosts)
     guard stepByte & Self.extendedFlag != 0 else { return }
     let resumes = try reader.uint32()
     self.resumes = resumes == 0 ? nil : resumes
@@ -202,17 +201,15 @@ extension Transition {
 
 extension Transition.Addition {
   public func encodeNodes(to writer: inout ByteWriter) {
-    writer.count(joining.count)
-    for member in joining { member.encode(to: &writer) }
-    writer.count(leaving.count)
-    for host in leaving { writer.uuid(host) }
+    writer.list(joining)
+    writer.list(leaving)
     writer.flag(isLost)
   }
 
   public init(nodesFrom reader: inout ByteReader) throws(DecodeError) {
     self.init()
-    for _ in 0..<(try reader.count(max: Transition.maxHosts)) { joining.append(try Member(from: &reader)) }
-    for _ in 0..<(try reader.count(max: Transition.maxHosts)) { leaving.append(try reader.uuid()) }
+    joining = try reader.list(max: Transition.maxHosts)
+    leaving = try reader.list(max: Transition.maxHosts)
     isLost = try reader.flag()
   }
 }

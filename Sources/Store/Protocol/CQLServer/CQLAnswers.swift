@@ -63,12 +63,6 @@ extension ErrorDetails {
   }
 }
 
-extension ResultColumns {
-  var specifications: [ColumnSpecification] {
-    columns.map { ColumnSpecification(keyspace: $0.keyspace, table: $0.table, name: $0.name, type: $0.type) }
-  }
-}
-
 extension SchemaChangeMessage {
   init(_ event: SchemaChangeEvent) {
     self.init(
@@ -106,11 +100,11 @@ struct MetadataCache {
   private var known = ProtocolVersion.allCases.map { _ in Known(capacity: 256) }
 
   mutating func encoded(_ columns: ResultColumns, _ version: ProtocolVersion) -> EncodedMetadata {
-    guard columns.isLasting else { return EncodedMetadata(columns.specifications, version: version) }
+    guard columns.isLasting else { return EncodedMetadata(columns.columns, version: version) }
     let identity = ObjectIdentifier(columns)
     let place = Int(version.rawValue - ProtocolVersion.v3.rawValue)
     if let hit = known[place].get(identity) { return hit.encoded }
-    let encoded = EncodedMetadata(columns.specifications, version: version)
+    let encoded = EncodedMetadata(columns.columns, version: version)
     known[place].set(identity, (columns, encoded))
     return encoded
   }

@@ -56,9 +56,9 @@ extension CQLConnection {
       output {
         writer(stream).prepared(
           id: statement.id.bytes, resultMetadataID: (columns ?? .none).id ?? [],
-          markers: statement.variables.specifications,
+          markers: statement.variables.columns,
           partitionKeyIndices: statement.partitionKeyIndexes.map(Int.init),
-          resultColumns: columns?.specifications, isMarked: core.marksConditional && statement.isConditional, to: &$0)
+          resultColumns: columns?.columns, isMarked: core.marksConditional && statement.isConditional, to: &$0)
       }
     } catch {
       answer(stream, ErrorMessage(error))

@@ -19,7 +19,6 @@ final class ExternalStatement {
   /// Whether a result's columns are always those of `prepared`, so that a node need not send them.
   let hasFixedColumns: Bool
   var latency = LatencyEstimate()
-  private var specifications: [ColumnSpecification] = []
   private var columns = ResultColumns.none
 
   /// The services' statements have their values in markers. So the word IF in a modification is a condition.
@@ -73,12 +72,7 @@ final class ExternalStatement {
     guard case .rows(let found) = response else { return .none }
     let sent = found.columns.isEmpty ? prepared?.resultColumns ?? [] : found.columns
     guard sent.count == found.columnCount else { throw .protocolViolation("a result's columns are not those prepared") }
-    if sent != specifications {
-      specifications = sent
-      columns = ResultColumns(
-        sent.map { ResultColumn(keyspace: $0.keyspace, table: $0.table, name: $0.name, type: $0.type) },
-        isLasting: true)
-    }
+    if sent != columns.columns { columns = ResultColumns(sent, isLasting: true) }
     return Rows(
       columns: columns, values: found.rows.flatMap { $0 }, count: found.rows.count, pagingState: found.pagingState)
   }

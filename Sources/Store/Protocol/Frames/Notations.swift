@@ -6,24 +6,15 @@ import Data
 extension ByteReader {
   /// [string]
   @_lifetime(self: copy self)
-  public mutating func shortString() throws(DecodeError) -> String {
-    let length = Int(try uint16())
-    return try string(length)
-  }
+  public mutating func shortString() throws(DecodeError) -> String { try string(Int(try uint16())) }
 
   /// [long string]
   @_lifetime(self: copy self)
-  public mutating func longString() throws(DecodeError) -> String {
-    let length = Int(try int32())
-    return try string(length)
-  }
+  public mutating func longString() throws(DecodeError) -> String { try string(Int(try int32())) }
 
   /// [short bytes]
   @_lifetime(self: copy self)
-  mutating func shortBytes() throws(DecodeError) -> [UInt8] {
-    let length = Int(try uint16())
-    return try bytes(length)
-  }
+  mutating func shortBytes() throws(DecodeError) -> [UInt8] { try bytes(Int(try uint16())) }
 
   /// [bytes]; any negative length is null.
   @_lifetime(self: copy self)
@@ -159,11 +150,7 @@ extension ByteWriter {
   }
 
   /// [bytes]
-  public mutating func longBytes(_ bytes: [UInt8]?) {
-    guard let bytes else { return int32(-1) }
-    int32(Int32(clamping: bytes.count))
-    append(bytes)
-  }
+  public mutating func longBytes(_ bytes: [UInt8]?) { value(bytes) }
 
   /// [value]
   mutating func boundValue(_ value: BoundValue) {

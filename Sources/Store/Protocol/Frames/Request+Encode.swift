@@ -90,18 +90,9 @@ extension BatchRequest {
       writer.uint16(UInt16(clamping: statement.values.count))
       for value in statement.values { writer.boundValue(value) }
     }
-    writer.uint16(consistency)
-    var flags: QueryFlags = []
-    if serialConsistency != nil { flags.insert(.serialConsistency) }
-    if defaultTimestampMicroseconds != nil { flags.insert(.defaultTimestamp) }
-    let keyspace = version >= .v5 ? keyspace : nil
-    if keyspace != nil { flags.insert(.keyspace) }
-    let nowInSeconds = version >= .v5 ? nowInSeconds : nil
-    if nowInSeconds != nil { flags.insert(.nowInSeconds) }
-    writer.queryFlags(flags, version)
-    if let serialConsistency { writer.uint16(serialConsistency) }
-    if let defaultTimestampMicroseconds { writer.int64(defaultTimestampMicroseconds) }
-    if let keyspace { writer.shortString(keyspace) }
-    if let nowInSeconds { writer.int32(nowInSeconds) }
+    let options = QueryParameters(
+      consistency: consistency, serialConsistency: serialConsistency,
+      defaultTimestampMicroseconds: defaultTimestampMicroseconds, keyspace: keyspace, nowInSeconds: nowInSeconds)
+    options.encode(version, to: &writer)
   }
 }

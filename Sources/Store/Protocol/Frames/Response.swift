@@ -6,7 +6,7 @@ import Data
 public struct RowsResponse: Equatable, Sendable {
   public var columnCount: Int
   /// Empty where the metadata was left out.
-  public var columns: [ColumnSpecification]
+  public var columns: [ResultColumn]
   /// v5: the client's metadata is out of date, this is the new one's id.
   public var newMetadataID: [UInt8]?
   public var pagingState: [UInt8]?
@@ -17,10 +17,10 @@ public struct PreparedResponse: Equatable, Sendable {
   public var id: [UInt8]
   /// v5.
   public var resultMetadataID: [UInt8]?
-  public var markers: [ColumnSpecification]
+  public var markers: [ResultColumn]
   /// Empty in v3.
   public var partitionKeyIndices: [Int]
-  public var resultColumns: [ColumnSpecification]
+  public var resultColumns: [ResultColumn]
   /// It is conditional, and the client asked to be told.
   public var isMarked = false
 }
@@ -99,7 +99,7 @@ public struct ReceivedResponse: Equatable, Sendable {
 
   private static func metadata(
     from reader: inout ByteReader, version: ProtocolVersion
-  ) throws(DecodeError) -> (count: Int, columns: [ColumnSpecification], newID: [UInt8]?, pagingState: [UInt8]?) {
+  ) throws(DecodeError) -> (count: Int, columns: [ResultColumn], newID: [UInt8]?, pagingState: [UInt8]?) {
     let flags = MetadataFlags(rawValue: try reader.int32())
     let count = Int(try reader.int32())
     guard count >= 0 else { throw .badLength(count) }
@@ -111,16 +111,16 @@ public struct ReceivedResponse: Equatable, Sendable {
 
   private static func columns(
     _ count: Int, _ flags: MetadataFlags, from reader: inout ByteReader, version: ProtocolVersion
-  ) throws(DecodeError) -> [ColumnSpecification] {
+  ) throws(DecodeError) -> [ResultColumn] {
     var table: (keyspace: String, name: String) = ("", "")
     let isOneTable = flags.contains(.globalTableSpec)
     if isOneTable { table = (try reader.shortString(), try reader.shortString()) }
-    var columns: [ColumnSpecification] = []
+    var columns: [ResultColumn] = []
     for _ in 0..<count {
       if !isOneTable { table = (try reader.shortString(), try reader.shortString()) }
       let name = try reader.shortString()
       columns.append(
-        ColumnSpecification(
+        ResultColumn(
           keyspace: table.keyspace, table: table.name, name: name,
           type: try CQLType.decodeOption(from: &reader, version: version)))
     }

@@ -4,21 +4,6 @@
 import Base
 import Data
 
-/// A column of a result, or a bind marker.
-public struct ColumnSpecification: Equatable, Sendable {
-  public var keyspace: String
-  public var table: String
-  public var name: String
-  public var type: CQLType
-
-  public init(keyspace: String, table: String, name: String, type: CQLType) {
-    self.keyspace = keyspace
-    self.table = table
-    self.name = name
-    self.type = type
-  }
-}
-
 /// The kinds of RESULT.
 enum ResultKind: Int32 {
   case void = 1
@@ -180,8 +165,8 @@ public struct ResponseWriter: Sendable {
   ///   - resultColumns: nil for a statement that answers no rows.
   ///   - isMarked: the client is told that it is conditional.
   public func prepared(
-    id: [UInt8], resultMetadataID: [UInt8] = [], markers: [ColumnSpecification], partitionKeyIndices: [Int],
-    resultColumns: [ColumnSpecification]?, isMarked: Bool = false,
+    id: [UInt8], resultMetadataID: [UInt8] = [], markers: [ResultColumn], partitionKeyIndices: [Int],
+    resultColumns: [ResultColumn]?, isMarked: Bool = false,
     warnings: [String] = [], to writer: inout ByteWriter
   ) {
     frame(.result, warnings: warnings, to: &writer) {
@@ -224,7 +209,7 @@ public struct EncodedMetadata: Sendable {
   let flags: MetadataFlags
   let bytes: [UInt8]
 
-  public init(_ columns: [ColumnSpecification], version: ProtocolVersion = .v4) {
+  public init(_ columns: [ResultColumn], version: ProtocolVersion = .v4) {
     var writer = ByteWriter()
     let first = columns.first
     let isOneTable = columns.allSatisfy { $0.keyspace == first?.keyspace && $0.table == first?.table }

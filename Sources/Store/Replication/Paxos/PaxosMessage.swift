@@ -22,15 +22,13 @@ public struct PaxosPlace: Hashable, Sendable, ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     writer.uuid(table)
     writer.uint32(incarnation)
-    writer.int64(key.token)
-    writer.lengthPrefixed(key.bytes)
+    key.encode(to: &writer)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     table = try reader.uuid()
     incarnation = try reader.uint32()
-    let token = try reader.int64()
-    key = PartitionKey(token: token, bytes: try reader.lengthPrefixed(max: Partition.maxKeyBytes))
+    key = try PartitionKey(from: &reader)
   }
 }
 
@@ -47,13 +45,12 @@ public struct PrepareRequest: Equatable, Sendable, ByteCodable {
   }
 
   public func encode(to writer: inout ByteWriter) {
-    writer.flag(ballot != nil)
-    ballot?.encode(to: &writer)
+    writer.optional(ballot)
     command.encode(to: &writer)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    ballot = try reader.flag() ? try Ballot(from: &reader) : nil
+    ballot = try reader.optional()
     command = try ReadCommand(from: &reader)
     guard case .partition = command.scope else { throw .badValue("scope") }
   }
@@ -153,17 +150,15 @@ public struct DecidedBallots: Equatable, Sendable, ByteCodable {
   public static func == (a: DecidedBallots, b: DecidedBallots) -> Bool { a.ballots.elementsEqual(b.ballots, by: ==) }
 
   public func encode(to writer: inout ByteWriter) {
-    writer.count(ballots.count)
-    for (place, ballot) in ballots {
-      place.encode(to: &writer)
-      ballot.encode(to: &writer)
+    writer.list(ballots) { writer, decided in
+      decided.place.encode(to: &writer)
+      decided.ballot.encode(to: &writer)
     }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    ballots = []
-    for _ in 0..<(try reader.count(max: Self.maxCount)) {
-      ballots.append((try PaxosPlace(from: &reader), try Ballot(from: &reader)))
+    ballots = try reader.list(max: Self.maxCount) { (reader: inout ByteReader) throws(DecodeError) in
+      (try PaxosPlace(from: &reader), try Ballot(from: &reader))
     }
   }
 }

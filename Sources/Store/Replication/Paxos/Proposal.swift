@@ -64,28 +64,16 @@ public final class Proposal: Equatable, Sendable, ByteCodable, CustomStringConve
   public func encode(to writer: inout ByteWriter) {
     ballot.encode(to: &writer)
     origin.encode(to: &writer)
-    past.encode(to: &writer)
+    writer.list(past)
     change.encode(to: &writer)
-    writer.count(fastQuorum.count)
-    for host in fastQuorum { writer.uuid(host) }
+    writer.list(fastQuorum)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     ballot = try Ballot(from: &reader)
     origin = try Ballot(from: &reader)
-    var past: [Ballot] = []
-    for _ in 0..<(try reader.count(max: Self.maxPast)) { past.append(try Ballot(from: &reader)) }
-    self.past = past
+    past = try reader.list(max: Self.maxPast)
     change = try Partition(from: &reader)
-    var fastQuorum: [UUID] = []
-    for _ in 0..<(try reader.count(max: Self.maxVoters)) { fastQuorum.append(try reader.uuid()) }
-    self.fastQuorum = fastQuorum
-  }
-}
-
-extension [Ballot] {
-  fileprivate func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for ballot in self { ballot.encode(to: &writer) }
+    fastQuorum = try reader.list(max: Self.maxVoters)
   }
 }

@@ -161,7 +161,7 @@ public final class MissedWrites {
   public func store() {
     var writer = ByteWriter()
     writer.seconds(missedSeconds)
-    writer.list(losses.keys.sorted()) { $0.uuid($1) }
+    writer.list(losses.keys.sorted())
     isStored = (try? context.store.putLocal(Self.key, writer.take())) != nil
     guard isStored else { return }
     context.store.afterSync { [weak self, countedLosses] failure in

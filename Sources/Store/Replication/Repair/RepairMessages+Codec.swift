@@ -3,25 +3,6 @@
 import Base
 import Data
 
-extension ByteWriter {
-  fileprivate mutating func cursor(_ cursor: ReadCursor?) {
-    flag(cursor != nil)
-    cursor?.encode(to: &self)
-  }
-}
-
-extension ByteReader {
-  @_lifetime(self: copy self)
-  fileprivate mutating func cursor() throws(DecodeError) -> ReadCursor? {
-    try flag() ? try ReadCursor(from: &self) : nil
-  }
-
-  @_lifetime(self: copy self)
-  fileprivate mutating func values<Value: ByteCodable>() throws(DecodeError) -> [Value] {
-    try list { (reader: inout ByteReader) throws(DecodeError) in try Value(from: &reader) }
-  }
-}
-
 /// Small enough that sums of such counts do not overflow.
 private let maxCount = 1 << 40
 
@@ -47,26 +28,26 @@ extension RepairBegin: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     target.encode(to: &writer)
     writer.seconds(writesFrom)
-    writer.list(replicas) { $0.uuid($1) }
+    writer.list(replicas)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     target = try RepairTarget(from: &reader)
     writesFrom = try reader.seconds()
-    replicas = try reader.values()
+    replicas = try reader.list()
   }
 }
 
 extension PlanRequest: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     target.encode(to: &writer)
-    writer.cursor(after)
+    writer.optional(after)
     writer.seconds(purgeBefore)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     target = try RepairTarget(from: &reader)
-    after = try reader.cursor()
+    after = try reader.optional()
     purgeBefore = try reader.seconds()
   }
 }
@@ -74,7 +55,7 @@ extension PlanRequest: ByteCodable {
 extension RepairPlan: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.list(buckets) { writer, bucket in
-      writer.cursor(bucket.through)
+      writer.optional(bucket.through)
       writer.uint64(bucket.digest)
     }
     writer.count(rows)
@@ -84,7 +65,7 @@ extension RepairPlan: ByteCodable {
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     buckets = try reader.list { (reader: inout ByteReader) throws(DecodeError) in
-      Bucket(through: try reader.cursor(), digest: try reader.uint64())
+      Bucket(through: try reader.optional(), digest: try reader.uint64())
     }
     rows = try reader.count(max: maxCount)
     bytes = try reader.count(max: maxCount)
@@ -95,34 +76,34 @@ extension RepairPlan: ByteCodable {
 extension DigestRequest: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     target.encode(to: &writer)
-    writer.cursor(after)
-    writer.list(ends) { $0.cursor($1) }
+    writer.optional(after)
+    writer.list(ends) { $0.optional($1) }
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     target = try RepairTarget(from: &reader)
-    after = try reader.cursor()
-    ends = try reader.list { (reader: inout ByteReader) throws(DecodeError) in try reader.cursor() }
+    after = try reader.optional()
+    ends = try reader.list { (reader: inout ByteReader) throws(DecodeError) in try reader.optional() }
   }
 }
 
 extension Digests: ByteCodable {
-  func encode(to writer: inout ByteWriter) { writer.list(values) { $0.uint64($1) } }
-  init(from reader: inout ByteReader) throws(DecodeError) { values = try reader.values() }
+  func encode(to writer: inout ByteWriter) { writer.list(values) }
+  init(from reader: inout ByteReader) throws(DecodeError) { values = try reader.list() }
 }
 
 extension DifferenceRequest: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     target.encode(to: &writer)
-    writer.cursor(span.after)
-    writer.cursor(span.through)
-    writer.list(hashes) { $0.uint64($1) }
+    writer.optional(span.after)
+    writer.optional(span.through)
+    writer.list(hashes)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     target = try RepairTarget(from: &reader)
-    span = RowSpan(after: try reader.cursor(), through: try reader.cursor())
-    hashes = try reader.values()
+    span = RowSpan(after: try reader.optional(), through: try reader.optional())
+    hashes = try reader.list()
   }
 }
 
@@ -142,13 +123,13 @@ extension RepairWrite: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     target.encode(to: &writer)
     writer.seconds(readSeconds)
-    writer.list(partitions) { $1.encode(to: &$0) }
+    writer.list(partitions)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     target = try RepairTarget(from: &reader)
     readSeconds = try reader.seconds()
-    partitions = try reader.list { (reader: inout ByteReader) throws(DecodeError) in try Partition(from: &reader) }
+    partitions = try reader.list()
   }
 }
 
@@ -178,17 +159,15 @@ extension RepairCommit: ByteCodable {
 
 extension ReplicaMarks: ByteCodable {
   func encode(to writer: inout ByteWriter) {
-    writer.list(tables.sorted { $0.key < $1.key }) { writer, table in
-      writer.uint32(table.key)
-      table.value.marks.encode(to: &writer)
-      writer.list(table.value.quarantined) { $1.encode(to: &$0) }
+    writer.dictionary(tables) { writer, table in
+      table.marks.encode(to: &writer)
+      writer.list(table.quarantined)
     }
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    for _ in 0..<(try reader.count(max: reader.remaining)) {
-      let incarnation = try reader.uint32()
-      tables[incarnation] = TableMarks(marks: try RepairMarks(from: &reader), quarantined: try reader.values())
+    tables = try reader.dictionary { (reader: inout ByteReader) throws(DecodeError) in
+      TableMarks(marks: try RepairMarks(from: &reader), quarantined: try reader.list())
     }
   }
 }

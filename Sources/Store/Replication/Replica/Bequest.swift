@@ -3,16 +3,13 @@
 import Base
 
 /// A record that waits for `host`, on its way from a node that leaves to one that stays.
-struct Bequest: ByteCodable, Equatable {
+struct Bequest: Equatable {
   var host: UUID
   /// As `HintRecord` writes it.
   var record: [UInt8]
+}
 
-  init(host: UUID, record: [UInt8]) {
-    self.host = host
-    self.record = record
-  }
-
+extension Bequest: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.uuid(host)
     writer.append(record)

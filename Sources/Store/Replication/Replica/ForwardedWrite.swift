@@ -24,14 +24,12 @@ struct ForwardedWrite: ByteCodable {
   }
 
   func encode(to writer: inout ByteWriter) {
-    writer.count(others.count)
-    for hostID in others { writer.uuid(hostID) }
+    writer.list(others)
     writer.append(encoded)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    others = []
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { others.append(try reader.uuid()) }
+    others = try reader.list(max: Self.maxHosts)
     encoded = reader.rest().copied()
     write = try DatedMutation(from: &reader)
   }
@@ -50,13 +48,12 @@ struct ForwardAnswer: ByteCodable, Equatable {
 
   func encode(to writer: inout ByteWriter) {
     writer.uuid(hostID)
-    writer.uint8(failure == nil ? 0 : 1)
-    failure?.encode(to: &writer)
+    writer.optional(failure)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     hostID = try reader.uuid()
-    failure = try reader.uint8() == 0 ? nil : try PeerFailure(from: &reader)
+    failure = try reader.optional()
   }
 }
 

@@ -41,8 +41,7 @@ final class HalfDoneLists {
   private func write() {
     guard !gathered.isEmpty else { return }
     var writer = ByteWriter(reserving: 64 * gathered.count)
-    writer.count(gathered.count)
-    for place in gathered { place.encode(to: &writer) }
+    writer.list(gathered)
     store.putGathered(Self.key(next), writer.take())
     gathered = []
     next += 1
@@ -83,9 +82,7 @@ final class HalfDoneLists {
         (reader: inout ByteReader) throws(DecodeError) in try reader.uint64()
       }
       return try record.value.withReader { (reader: inout ByteReader) throws(DecodeError) in
-        var places: [PaxosPlace] = []
-        for _ in 0..<(try reader.count(max: maxPlaces)) { places.append(try PaxosPlace(from: &reader)) }
-        return (list, places)
+        (list, try reader.list(max: maxPlaces))
       }
     } catch { throw .corrupt("list of uncommitted Paxos proposals: \(error)") }
   }

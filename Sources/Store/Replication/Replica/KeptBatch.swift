@@ -3,16 +3,13 @@
 import Base
 
 /// A batch on its way to who keeps it, unread.
-struct KeptBatch: ByteCodable {
+struct KeptBatch {
   var id: UUID
   /// Its mutations as `LoggedBatch.encodeMutations` writes them.
   var body: [UInt8]
+}
 
-  init(id: UUID, body: [UInt8]) {
-    self.id = id
-    self.body = body
-  }
-
+extension KeptBatch: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.uuid(id)
     writer.append(body)

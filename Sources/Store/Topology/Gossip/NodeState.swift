@@ -4,7 +4,7 @@ import Base
 import Ring
 
 /// One node's state; of two the one with the greater generation, then the greater version, is the newer.
-public struct NodeState: Equatable, Sendable {
+public struct NodeState: ByteCodable, Equatable, Sendable {
   public var member: Member
   /// Grows with each start of the node: seconds since 1970 when it started, or more than the last one.
   public var generation: Int64
@@ -37,19 +37,14 @@ public struct NodeState: Equatable, Sendable {
     writer.int64(generation)
     writer.int64(version)
     writer.uint32(schemaEpoch)
-    writer.uint8(isLeaving ? 1 : 0)
+    writer.flag(isLeaving)
     writer.int64(loadBytes)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    let member = try Member(from: &reader)
-    let generation = try reader.int64()
-    let version = try reader.int64()
-    let epoch = try reader.uint32()
-    let isLeaving = try reader.uint8() != 0
     self.init(
-      member: member, generation: generation, version: version, schemaEpoch: epoch, isLeaving: isLeaving,
-      loadBytes: try reader.int64())
+      member: try Member(from: &reader), generation: try reader.int64(), version: try reader.int64(),
+      schemaEpoch: try reader.uint32(), isLeaving: try reader.flag(), loadBytes: try reader.int64())
   }
 }
 
@@ -67,14 +62,12 @@ public struct NodeStates: ByteCodable, Equatable, Sendable {
   }
 
   public func encode(to writer: inout ByteWriter) {
-    writer.count(states.count)
-    for state in states { state.encode(to: &writer) }
+    writer.list(states)
     probe?.encode(to: &writer)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    states = []
-    for _ in 0..<(try reader.count(max: Self.maxStates)) { states.append(try NodeState(from: &reader)) }
+    states = try reader.list(max: Self.maxStates)
     if !reader.isAtEnd { probe = try Probe(from: &reader) }
     try reader.expectEnd()
   }

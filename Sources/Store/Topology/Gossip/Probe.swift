@@ -21,17 +21,17 @@ extension Probe: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     writer.flag(wantsReply)
     writer.uint64(digest)
-    writer.list(buckets) { $0.uint32($1) }
-    writer.list(down) { $0.uuid($1) }
-    writer.list(suspects) { $0.uuid($1) }
+    writer.list(buckets)
+    writer.list(down)
+    writer.list(suspects)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     wantsReply = try reader.flag()
     digest = try reader.uint64()
-    for _ in 0..<(try reader.count(max: ViewDigest.bucketCount)) { buckets.append(try reader.uint32()) }
+    buckets = try reader.list(max: ViewDigest.bucketCount)
     guard buckets.isEmpty || buckets.count == ViewDigest.bucketCount else { throw .badValue("number of buckets") }
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { down.append(try reader.uuid()) }
-    for _ in 0..<(try reader.count(max: Self.maxHosts)) { suspects.append(try reader.uuid()) }
+    down = try reader.list(max: Self.maxHosts)
+    suspects = try reader.list(max: Self.maxHosts)
   }
 }

@@ -20,8 +20,7 @@ struct LogHead: Equatable, ByteCodable {
     writer.uint8(Self.formatVersion)
     writer.uuid(log)
     writer.varint(term)
-    writer.flag(vote != nil)
-    if let vote { writer.uuid(vote) }
+    writer.optional(vote)
     writer.varint(lastIndex)
     writer.varint(decided)
   }
@@ -30,7 +29,7 @@ struct LogHead: Equatable, ByteCodable {
     guard try reader.uint8() == Self.formatVersion else { throw .badValue("metadata log header version") }
     log = try reader.uuid()
     term = try reader.varint()
-    vote = try reader.flag() ? try reader.uuid() : nil
+    vote = try reader.optional()
     lastIndex = try reader.varint()
     decided = try reader.varint()
   }

@@ -42,12 +42,10 @@ public struct NodeRecord: Sendable {
     writer.uint8(Self.formatVersion)
     writer.lengthPrefixed(clusterName)
     writer.uuid(hostID)
-    writer.count(tokens.count)
-    for token in tokens { writer.int64(token) }
+    writer.list(tokens)
     writer.int64(generation)
     cluster.encode(to: &writer)
-    writer.count(members.count)
-    for member in members { member.encode(to: &writer) }
+    writer.list(members)
     writer.lengthPrefixed(datacenter)
     writer.lengthPrefixed(rack)
     return writer.take()
@@ -62,12 +60,10 @@ public struct NodeRecord: Sendable {
     guard (1...Self.formatVersion).contains(version) else { throw .badValue("node record version") }
     clusterName = try reader.lengthPrefixedString()
     hostID = try reader.uuid()
-    tokens = []
-    for _ in 0..<(try reader.count(max: Self.maxTokens)) { tokens.append(try reader.int64()) }
+    tokens = try reader.list(max: Self.maxTokens)
     generation = try reader.int64()
     cluster = try ClusterMetadata(from: &reader)
-    members = []
-    for _ in 0..<(try reader.count(max: Self.maxMembers)) { members.append(try Member(from: &reader)) }
+    members = try reader.list(max: Self.maxMembers)
     datacenter = version >= 2 ? try reader.lengthPrefixedString() : ""
     rack = version >= 2 ? try reader.lengthPrefixedString() : ""
     try reader.expectEnd()

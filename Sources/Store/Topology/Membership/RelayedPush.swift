@@ -10,7 +10,7 @@ struct RelayedPush: ByteCodable {
 
   func encode(to writer: inout ByteWriter) {
     writer.uuid(leader)
-    writer.list(hosts) { $0.uuid($1) }
+    writer.list(hosts)
     cluster.encode(to: &writer)
   }
 }
@@ -18,8 +18,7 @@ struct RelayedPush: ByteCodable {
 extension RelayedPush {
   init(from reader: inout ByteReader) throws(DecodeError) {
     leader = try reader.uuid()
-    hosts = []
-    for _ in 0..<(try reader.count(max: SchemaCommand.maxMembers)) { hosts.append(try reader.uuid()) }
+    hosts = try reader.list(max: SchemaCommand.maxMembers)
     cluster = try EncodedClusterMetadata(from: &reader)
   }
 }

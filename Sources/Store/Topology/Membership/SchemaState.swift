@@ -23,14 +23,13 @@ struct SchemaCommand: Equatable, ByteCodable {
 
   func encode(to writer: inout ByteWriter) {
     writer.uuid(id)
-    writer.count(members.count)
-    for member in members { member.encode(to: &writer) }
+    writer.list(members)
     change.encode(to: &writer)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     id = try reader.uuid()
-    for _ in 0..<(try reader.count(max: Self.maxMembers)) { members.append(try Member(from: &reader)) }
+    members = try reader.list(max: Self.maxMembers)
     change = try SchemaChange(from: &reader)
   }
 }
@@ -72,8 +71,7 @@ struct SchemaState: ByteCodable {
 
   func encode(to writer: inout ByteWriter) {
     cluster.encode(to: &writer)
-    writer.count(settled.count)
-    for change in settled {
+    writer.list(settled) { writer, change in
       writer.uuid(change.id)
       change.outcome.encode(to: &writer)
     }

@@ -50,12 +50,7 @@ public struct Hello: ByteCodable, Equatable, Sendable {
     writer.lengthPrefixed(address)
     writer.uint16(port)
     writer.uint8(lane.rawValue)
-    guard !remembered.isEmpty else { return }
-    writer.count(remembered.count)
-    for (hostID, stamp) in remembered.sorted(by: { $0.key < $1.key }) {
-      writer.uuid(hostID)
-      writer.int64(stamp)
-    }
+    if !remembered.isEmpty { writer.dictionary(remembered) }
   }
 
   /// What stands behind the last field is left for newer versions.
@@ -71,13 +66,8 @@ public struct Hello: ByteCodable, Equatable, Sendable {
     port = try reader.uint16()
     // Version 1 had no lanes; it is told that it is too old, not that it says nonsense.
     guard maxVersion > 1 else { return }
-    guard let lane = Lane(rawValue: try reader.uint8()) else { throw .badValue("lane") }
-    self.lane = lane
-    guard !reader.isAtEnd else { return }
-    for _ in 0..<(try reader.count(max: Self.maxRemembered)) {
-      let hostID = try reader.uuid()
-      remembered[hostID] = try reader.int64()
-    }
+    lane = try reader.enumeration("lane")
+    if !reader.isAtEnd { remembered = try reader.dictionary(max: Self.maxRemembered) }
   }
 
   /// What `other` and this node speak with one another.

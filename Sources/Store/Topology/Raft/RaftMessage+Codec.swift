@@ -6,21 +6,7 @@ import Base
 private let maxVoters = 1_000
 private let maxEntries = 1_000_000
 
-extension ByteWriter {
-  mutating func voters(_ voters: Set<UUID>) {
-    count(voters.count)
-    for voter in voters.sorted() { uuid(voter) }
-  }
-}
-
 extension ByteReader {
-  @_lifetime(self: copy self)
-  mutating func voters() throws(DecodeError) -> Set<UUID> {
-    var voters: Set<UUID> = []
-    for _ in 0..<(try count(max: maxVoters)) { voters.insert(try uuid()) }
-    return voters
-  }
-
   /// A place in the log, or a term. Nobody gets to half of what fits by counting, and so sums cannot overflow.
   @_lifetime(self: copy self)
   mutating func logIndex() throws(DecodeError) -> UInt64 {
@@ -37,7 +23,7 @@ extension RaftEntry: ByteCodable {
     case .blank: writer.uint8(0)
     case .voters(let voters):
       writer.uint8(1)
-      writer.voters(voters)
+      writer.list(voters.sorted())
     case .command(let bytes):
       writer.uint8(2)
       writer.lengthPrefixed(bytes)
@@ -48,7 +34,7 @@ extension RaftEntry: ByteCodable {
     term = try reader.varint()
     switch try reader.uint8() {
     case 0: content = .blank
-    case 1: content = .voters(try reader.voters())
+    case 1: content = .voters(Set(try reader.list(max: maxVoters)))
     case 2: content = .command(try reader.lengthPrefixed())
     default: throw .badValue("kind of a log entry")
     }
@@ -59,14 +45,14 @@ extension RaftSnapshot: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     writer.varint(index)
     writer.varint(term)
-    writer.voters(voters)
+    writer.list(voters.sorted())
     writer.lengthPrefixed(state)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     index = try reader.logIndex()
     term = try reader.varint()
-    voters = try reader.voters()
+    voters = Set(try reader.list(max: maxVoters))
     state = try reader.lengthPrefixed()
   }
 }
@@ -90,8 +76,7 @@ extension RaftMessage: ByteCodable {
       writer.varint(index)
       writer.varint(term)
       writer.varint(decided)
-      writer.count(entries.count)
-      for entry in entries { entry.encode(to: &writer) }
+      writer.list(entries)
     case .install(let snapshot):
       writer.uint8(3)
       snapshot.encode(to: &writer)
@@ -111,14 +96,10 @@ extension RaftMessage: ByteCodable {
       let term = try reader.varint()
       let isTrial = try reader.flag()
       body = .askVote(lastIndex: index, lastTerm: term, isTrial: isTrial, isCalled: try reader.flag())
-    case 1:
-      let isGranted = try reader.flag()
-      body = .vote(isGranted: isGranted, isTrial: try reader.flag())
+    case 1: body = .vote(isGranted: try reader.flag(), isTrial: try reader.flag())
     case 2: body = try Self.append(from: &reader)
     case 3: body = .install(try RaftSnapshot(from: &reader))
-    case 4:
-      let isSame = try reader.flag()
-      body = .appended(isSame: isSame, index: try reader.logIndex())
+    case 4: body = .appended(isSame: try reader.flag(), index: try reader.logIndex())
     case 5: body = .takeOver
     default: throw .badValue("kind of a log message")
     }
@@ -128,8 +109,6 @@ extension RaftMessage: ByteCodable {
     let index = try reader.logIndex()
     let term = try reader.varint()
     let decided = try reader.logIndex()
-    var entries: [RaftEntry] = []
-    for _ in 0..<(try reader.count(max: maxEntries)) { entries.append(try RaftEntry(from: &reader)) }
-    return .append(previousIndex: index, previousTerm: term, entries, decided: decided)
+    return .append(previousIndex: index, previousTerm: term, try reader.list(max: maxEntries), decided: decided)
   }
 }

@@ -172,7 +172,7 @@ private final class ScriptedConnection: StreamHandler {
       pagingState: nil, rowCount: rows.count, cells: cells.take(), to: &bytes)
   }
 
-  private static func column(_ name: String, _ type: CQLType) -> ColumnSpecification {
-    ColumnSpecification(keyspace: "shop", table: "notes", name: name, type: type)
+  private static func column(_ name: String, _ type: CQLType) -> ResultColumn {
+    ResultColumn(keyspace: "shop", table: "notes", name: name, type: type)
   }
 }

@@ -31,7 +31,7 @@ import Testing
     output.removeAll()
     ResponseWriter(stream: 0).rows(
       columnCount: 1,
-      metadata: EncodedMetadata([ColumnSpecification(keyspace: "k", table: "t", name: "a", type: .list(.int))]),
+      metadata: EncodedMetadata([ResultColumn(keyspace: "k", table: "t", name: "a", type: .list(.int))]),
       pagingState: [7], rowCount: 1, cells: [0, 0, 0, 0], to: &output)
     #expect(
       Hex.encode(output.bytes)

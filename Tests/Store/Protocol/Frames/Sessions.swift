@@ -136,10 +136,10 @@ func allResponses(
 ) -> [(name: String, bytes: [UInt8], response: Response, warnings: [String])] {
   let writer = ResponseWriter(stream: 7, version: version)
   let columns = [
-    ColumnSpecification(keyspace: "k", table: "t", name: "a", type: .text),
-    ColumnSpecification(keyspace: "k", table: "t", name: "b", type: .map(.uuid, .list(.tuple([.int, .duration])))),
+    ResultColumn(keyspace: "k", table: "t", name: "a", type: .text),
+    ResultColumn(keyspace: "k", table: "t", name: "b", type: .map(.uuid, .list(.tuple([.int, .duration])))),
   ]
-  let mixed = [columns[0], ColumnSpecification(keyspace: "k", table: "u", name: "c", type: .set(.timeuuid))]
+  let mixed = [columns[0], ResultColumn(keyspace: "k", table: "u", name: "c", type: .set(.timeuuid))]
   var cells = ByteWriter()
   cells.longBytes([0x78])
   cells.longBytes(nil)

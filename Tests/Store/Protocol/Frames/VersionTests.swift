@@ -39,7 +39,7 @@ import Testing
   }
 
   @Test func metadataIDsAreOfV5() {
-    let column = ColumnSpecification(keyspace: "k", table: "t", name: "a", type: .int)
+    let column = ResultColumn(keyspace: "k", table: "t", name: "a", type: .int)
     func prepared(_ version: ProtocolVersion) -> String {
       body(version) {
         $0.prepared(

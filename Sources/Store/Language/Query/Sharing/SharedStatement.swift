@@ -77,8 +77,7 @@ extension SharedStatement {
   init(from reader: inout ByteReader) throws(DecodeError) {
     text = try reader.lengthPrefixedString(max: SharedReadRequest.maxKeyBytes)
     guard text.hasPrefix("SELECT ") else { throw .badValue("statement") }
-    guard let level = Consistency(rawValue: try reader.uint16()) else { throw .badValue("consistency level") }
-    consistency = level
+    consistency = try reader.enumeration("consistency level")
     let rows = try reader.count(max: Int(Int32.max))
     pageSize = rows == 0 ? nil : rows
     isStoreExternal = try reader.flag()
