@@ -90,7 +90,8 @@ extension EncodePlan {
   }
 
   private func av1Settings(_ rung: Rung, grain: Int) -> [String] {
-    let presets: [Recipe.Preset: Int] = [.veryfast: 10, .faster: 8, .medium: 5, .slow: 3]
+    // SVT-AV1 warns of visible artefacts from preset 10 on.
+    let presets: [Recipe.Preset: Int] = [.veryfast: 9, .faster: 8, .medium: 5, .slow: 3]
     // Groups of 16 frames fit a shot of a few seconds better than those of 32.
     var parameters = "lp=1:scd=0:hierarchical-levels=4:enable-qm=1:qm-min=4:tf-strength=1"
     // Scaling down removes most of the grain. Denoising would remove detail too, so that is left to the quantiser.

@@ -39,7 +39,10 @@ struct PilotEncoder {
   func pilot() async throws -> Pilot {
     guard analysis.plan.recipe.hasPilot else { return Pilot() }
     return try await attempt.results.value(of: Stage(.pilot)) {
-      var pilot = Pilot(grain: analysis.plan.recipe.codecs.contains(.av1) ? try await grain() : 0)
+      let recipe = analysis.plan.recipe
+      // At the faster presets, SVT-AV1 supports film grain only for debugging.
+      let allowsGrain = recipe.codecs.contains(.av1) && [.medium, .slow].contains(recipe.preset)
+      var pilot = Pilot(grain: allowsGrain ? try await grain() : 0)
       guard analysis.chunks.count > 1 else { return pilot }
       let count = min(max(1, analysis.shots.count / Self.shotsPerPilotShot), Self.maxShots)
       pilot.findings = try await ChunkEncoder(attempt, analysis, pilot).firstPass(analysis.sampleShots(count))
