@@ -30,12 +30,17 @@ def vmaf(file, source, *options):
 def test_av1_has_ten_bits_and_grain_only_for_a_grainy_title(directory):
     with harness.running_cluster(directory) as cluster:
         load_schemas()
-        for name, noise in (("clean", "null"), ("grainy", "noise=c0s=12:c0f=t")):
+        grain = "noise=c0s=12:c0f=t"
+        for name, noise, preset in (
+            ("clean", "null", "medium"),
+            ("fast", grain, "faster"),
+            ("grainy", grain, "medium"),
+        ):
             source = directory / f"{name}.mp4"
             # So short that every frame is scored.
             graph = f"scale=426:240,setsar=1,{noise},setparams=colorspace=bt709"
             ffmpeg("-i", BUNNY, "-frames:v", 16, "-vf", graph, *LOSSLESS, source)
-            title = Title(cluster, source, name, title=name, codecs=["av1"], target_vmaf=80)
+            title = Title(cluster, source, name, title=name, codecs=["av1"], target_vmaf=80, preset=preset)
             figures = title.figures()
             top = PublishedTitle(cluster, name).renditions[0]
             assert re.match(r"av01\.0\.\d\dM\.10", top.variant["codec_string"])
