@@ -11,14 +11,24 @@ from typing import Any
 
 from cluster import ROOT
 
+RECORDED = ROOT / "Cluster" / "Benchmarks" / "recorded"
 FILES = {
-    "store": ROOT / "Cluster" / "Benchmarks" / "recorded" / "store.json",
-    "instructions": ROOT / "Cluster" / "Benchmarks" / "recorded" / "instructions.json",
+    "store": RECORDED / "store.json",
+    "instructions": RECORDED / "instructions.json",
     "services": ROOT / "Cluster" / "costs" / "costs.json",
+    "shapes": RECORDED / "shapes.json",
+    "first_frame": RECORDED / "first-frame.json",
+    "home": RECORDED / "home.json",
 }
+DOCS = ROOT / "Cluster" / "docs"
+# The shapes at or below it are only counted.
+LISTED_ABOVE = 0.4
 MARKED = re.compile(r"(?s)(<!-- figures: (\w+) -->\n).*?(<!-- end -->)")
 Json = dict[str, Any]
+# Our CPU and Cassandra's in each pair of runs, in µs.
+Rounds = list[list[float]]
 
+COST_HEAD = ["Marquee, µs", "Cassandra, µs", "Ratio", "Ratios of single pairs"]
 STORE_ROWS = {
     "point write": ("One node, 100,000 rows of 100 bytes", "Point write"),
     "point write, periodic": ("", "The same with `periodic`"),
@@ -53,6 +63,23 @@ REQUEST_ROWS = {
     "search": "Search",
     "profiles": "List profiles",
 }
+FIRST_FRAME_ROWS = {
+    "first frame, web app": "First frame of the web app, ms",
+    "first frame, last release": "The same in the last release",
+    "first frame, hls.js": "The same in hls.js",
+    "first frame, Shaka Player": "The same in Shaka Player",
+    "first 30 s, web app": "Mean bitrate of the web app's first 30 s, kbit/s",
+    "first 30 s, last release": "The same in the last release",
+    "gap between episodes": "Gap between two episodes, ms",
+}
+SIDES = ["page", "popularity"]
+HOME_ROWS = {"ndcg_at_10": "Top Picks, NDCG@10", "screen_recall": "Recall of the first screen, three rows of six"}
+HEADLINE_ROWS = {
+    "point read, after those writes": "a small row's read",
+    "point write": "its write, which only Marquee syncs",
+    "random read of 1 kB": "a read among 1.2 million rows of 1 kB",
+    "overwrite of 1 kB": "an overwrite among those",
+}
 
 
 def origin() -> Json:
@@ -61,30 +88,86 @@ def origin() -> Json:
     return {"date": str(datetime.datetime.now(datetime.UTC).date()), "machine": machine}
 
 
-def table(figures: Json, head: list[str], rows: Iterable[Iterable[str]]) -> str:
+def recorded(part: str) -> Json:
+    return dict(json.loads(FILES[part].read_text()))
+
+
+def grid(head: list[str], rows: Iterable[Iterable[str]]) -> str:
     def line(cells: Iterable[str]) -> str:
         return "|" + "".join(f" {cell} |" if cell else " |" for cell in cells)
 
-    lines = [line(head), "|---" * len(head) + "|", *map(line, rows)]
-    return "\n".join(lines) + f"\n\nMeasured on {figures['date']}, on {figures['machine']}.\n"
+    return "\n".join([line(head), "|---" * len(head) + "|", *map(line, rows)]) + "\n"
+
+
+def table(figures: Json, head: list[str], rows: Iterable[Iterable[str]]) -> str:
+    return grid(head, rows) + f"\nMeasured on {figures['date']}, on {figures['machine']}.\n"
+
+
+def median_ratio(rounds: Rounds) -> float:
+    return statistics.median(ours / theirs for ours, theirs in rounds)
+
+
+def cost_cells(rounds: Rounds) -> list[str]:
+    """For the columns `COST_HEAD`."""
+    ours, theirs = map(statistics.median, zip(*rounds, strict=True))
+    ratios = [mine / other for mine, other in rounds]
+    return [f"{ours:,.1f}", f"{theirs:,.0f}", f"{median_ratio(rounds):.2f}", f"{min(ratios):.2f} to {max(ratios):.2f}"]
 
 
 def store() -> str:
-    figures = json.loads(FILES["store"].read_text())
+    figures = recorded("store")
+    rows = [[*labels, *cost_cells(figures["cpu_us"][name])] for name, labels in STORE_ROWS.items()]
+    return table(figures, ["Data", "Operation", *COST_HEAD], rows)
 
-    def row(name: str) -> list[str]:
-        rounds = figures["cpu_us"][name]
-        ours, theirs = map(statistics.median, zip(*rounds, strict=True))
-        ratios = [mine / other for mine, other in rounds]
-        spread = f"{min(ratios):.2f} to {max(ratios):.2f}"
-        return [*STORE_ROWS[name], f"{ours:.1f}", f"{theirs:.0f}", f"{statistics.median(ratios):.2f}", spread]
 
-    head = ["Data", "Operation", "Marquee, µs", "Cassandra, µs", "Ratio", "Ratios of single pairs"]
-    return table(figures, head, map(row, STORE_ROWS))
+def worst_shapes() -> list[tuple[str, Rounds]]:
+    return sorted(recorded("shapes")["cpu_us"].items(), key=lambda shape: -median_ratio(shape[1]))
+
+
+def shapes() -> str:
+    every = worst_shapes()
+    rows = [[name[0].upper() + name[1:], *cost_cells(of)] for name, of in every if median_ratio(of) > LISTED_ABOVE]
+    rest = f"\nThe other {len(every) - len(rows)} kinds take at most {LISTED_ABOVE} of Cassandra's CPU.\n"
+    return table(recorded("shapes"), ["Statement", *COST_HEAD], rows) + rest
+
+
+def first_frame() -> str:
+    figures = recorded("first_frame")
+
+    def row(name: str, label: str) -> list[str]:
+        runs = figures["runs"][name]
+        return [label, f"{statistics.median(runs):,.0f}", f"{min(runs):,} to {max(runs):,}"]
+
+    return table(figures, ["Measure", "Median", "Range"], [row(*labels) for labels in FIRST_FRAME_ROWS.items()])
+
+
+def home() -> str:
+    figures = recorded("home")
+    rows = [[label, *(f"{figures[side][name]:.3f}" for side in SIDES)] for name, label in HOME_ROWS.items()]
+    return table(figures, ["Measure", "The home page", "The most watched titles"], rows)
+
+
+def headlines() -> str:
+    def cpu(label: str, rounds: Rounds) -> list[str]:
+        ours, theirs, *_ = cost_cells(rounds)
+        return [f"CPU of {label}", f"{ours} µs", f"Cassandra 5.0.6: {theirs} µs"]
+
+    costs = recorded("store")["cpu_us"]
+    worst, rounds = worst_shapes()[0]
+    starts = {name: statistics.median(runs) for name, runs in recorded("first_frame")["runs"].items()}
+    ours, theirs = (starts[f"first frame, {player}"] for player in ("web app", "hls.js"))
+    page, popularity = (recorded("home")[side]["ndcg_at_10"] for side in SIDES)
+    rows = [
+        *(cpu(label, costs[name]) for name, label in HEADLINE_ROWS.items()),
+        cpu(f"the worst of {len(worst_shapes())} kinds of statement: {worst}", rounds),
+        ["A film's first frame, at 150 ms and 3 Mbit/s", f"{ours:,.0f} ms", f"hls.js: {theirs:,.0f} ms"],
+        ["Top Picks on MovieLens, NDCG@10", f"{page:.3f}", f"The most watched titles: {popularity:.3f}"],
+    ]
+    return grid(["With default settings", "Marquee", "Peer"], rows)
 
 
 def instructions() -> str:
-    figures = json.loads(FILES["instructions"].read_text())
+    figures = recorded("instructions")
     rows = [
         [label, *(f"{round(figures[f'instructions_{nodes}'][name]['instructions'], -2):,.0f}" for nodes in (1, 3))]
         for name, label in INSTRUCTION_ROWS.items()
@@ -93,7 +176,7 @@ def instructions() -> str:
 
 
 def requests() -> str:
-    paced = json.loads(FILES["services"].read_text()).get("paced")
+    paced = recorded("services").get("paced")
     if not paced:
         return "None are recorded.\n"
     rows = [
@@ -104,14 +187,16 @@ def requests() -> str:
     return table(paced, ["Request", "CPU, µs", "Of that on replicas"], rows) + load
 
 
-TABLES: dict[str, Callable[[], str]] = {one.__name__: one for one in (store, instructions, requests)}
+TABLES: dict[str, Callable[[], str]] = {
+    one.__name__: one for one in (store, shapes, instructions, requests, first_frame, home, headlines)
+}
 
 
 def pages() -> dict[Path, str]:
-    """The performance pages, as they are with the recorded figures."""
+    """The README and the performance pages, as they are with the recorded figures."""
     return {
         page: MARKED.sub(lambda found: found[1] + TABLES[found[2]]() + found[3], page.read_text())
-        for page in (ROOT / "Cluster" / "docs" / "performance").glob("*.md")
+        for page in [ROOT / "README.md", DOCS / "performance.md", *(DOCS / "performance").glob("*.md")]
     }
 
 

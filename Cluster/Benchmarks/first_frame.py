@@ -32,6 +32,8 @@ from repeated_title import Row, Track
 from slow_link import far, slow_link
 
 PARTS = ["starts", "bitrate", "episodes"]
+# Each run's value, by what was measured.
+Figures = dict[str, list[int]]
 FILM_SECONDS = 7200
 BITRATE_SECONDS = 30
 # Long enough for a page to fall quiet, and for TCP to begin with a slow start again.
@@ -219,12 +221,13 @@ def read_every_track() -> None:
         request("GET", f"{url.rsplit('/', 2)[0]}/{path}", headers={"Range": "bytes=0-0"}, seconds=300)
 
 
-def summary(name: str, values: list[float], unit: str) -> float:
+def summary(name: str, values: list[float], unit: str, figures: Figures) -> float:
+    figures[name] = [round(value) for value in values]
     print(f"{name}: {statistics.median(values):.0f} {unit} ({min(values):.0f} to {max(values):.0f})", flush=True)
     return statistics.median(values)
 
 
-def starts(current: Viewer, released: Viewer, runs: int) -> list[Bar]:
+def starts(current: Viewer, released: Viewer, runs: int, figures: Figures) -> list[Bar]:
     sides = {name: (current, name) for name in PLAYERS} | {"last release": (released, "web app")}
     times: dict[str, list[float]] = {name: [] for name in sides}
     trips = []
@@ -235,7 +238,7 @@ def starts(current: Viewer, released: Viewer, runs: int) -> list[Bar]:
             if name == "web app":
                 trips.append(viewer.round_trips())
             viewer.device.open("about:blank")
-    medians = {name: summary(f"first frame, {name}", found[1:], "ms") for name, found in times.items()}
+    medians = {name: summary(f"first frame, {name}", found[1:], "ms", figures) for name, found in times.items()}
     ratio = medians["web app"] / min(medians["hls.js"], medians["Shaka Player"])
     return [
         Bar("round trips in turn", max(trips[1:]), 2),
@@ -243,7 +246,7 @@ def starts(current: Viewer, released: Viewer, runs: int) -> list[Bar]:
     ]
 
 
-def bitrate(current: Viewer, released: Viewer, mpd: Path, runs: int) -> list[Bar]:
+def bitrate(current: Viewer, released: Viewer, mpd: Path, runs: int, figures: Figures) -> list[Bar]:
     video = mpd.read_text().partition('contentType="audio"')[0]
     renditions = {name: Track.read(mpd.with_name(name)) for name in re.findall(r"\w+\.mp4", video)}
     rates: dict[str, list[float]] = {"web app": [], "last release": []}
@@ -251,7 +254,9 @@ def bitrate(current: Viewer, released: Viewer, mpd: Path, runs: int) -> list[Bar
         for found, viewer in zip(rates.values(), (current, released), strict=True):
             found.append(viewer.mean_kbps(renditions))
             viewer.device.open("about:blank")
-    ours, theirs = (summary(f"first {BITRATE_SECONDS} s, {name}", found, "kbit/s") for name, found in rates.items())
+    ours, theirs = (
+        summary(f"first {BITRATE_SECONDS} s, {name}", found, "kbit/s", figures) for name, found in rates.items()
+    )
     return [Bar("bitrate lost against the last release", 1 - ours / theirs, 0.1)]
 
 
@@ -259,17 +264,20 @@ def measure(directory: Path, options: Any) -> list[Bar]:
     folder = options.titles or directory / "titles"
     rows = make_titles(directory, folder)
     bars = []
+    figures: Figures = {}
     with slow_link(8080, round_trip_ms=150, kbps=3000), ExitStack() as stack:
         current = stack.enter_context(viewer_of(directory, harness.MARQUEE, "127.0.1", folder, rows))
         if options.only != ["episodes"]:
             released = stack.enter_context(viewer_of(directory, releases.last_binary(), "127.0.2", folder, rows))
         if "starts" in options.only:
-            bars += starts(current, released, options.runs)
+            bars += starts(current, released, options.runs, figures)
         if "bitrate" in options.only:
-            bars += bitrate(current, released, folder / rows["film"]["dash_path"], max(1, options.runs // 3))
+            bars += bitrate(current, released, folder / rows["film"]["dash_path"], max(1, options.runs // 3), figures)
         if "episodes" in options.only:
             gaps = [current.episode_gap(rows["show-1"]["duration_ms"] / 1000) for _ in range(max(1, options.runs // 3))]
-            bars.append(Bar("gap between episodes, ms", summary("gap between episodes", gaps, "ms"), 300))
+            bars.append(Bar("gap between episodes, ms", summary("gap between episodes", gaps, "ms", figures), 300))
+    if options.output:
+        options.output.write_text(json.dumps(figures))
     return bars
 
 
@@ -278,6 +286,7 @@ def main() -> int:
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--runs", type=int, default=9, help="of each start; the other parts have a third as many")
     parser.add_argument("--titles", type=Path, help="keeps the titles for later runs; on the same disk as $TMPDIR")
+    parser.add_argument("--output", type=Path, help="writes every run's figure there, as JSON")
     options = parser.parse_args()
     return run_benchmark(lambda directory: measure(directory, options))
 

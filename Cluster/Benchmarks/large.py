@@ -86,7 +86,9 @@ class Server:
         before: float = self.system.cpu_seconds()
         options = ["--start-cycle", self.cycles]
         self.cycles += workload.operations
-        result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT, options=options)
+        # A short round has long statements, which would time out if they all ran at once.
+        in_flight = min(IN_FLIGHT, 1 + workload.operations // 8)
+        result = self.latte.run(workload.script, workload.function, workload.operations, in_flight, options=options)
         expect(result["errors"] == 0, f"{workload.name}: {result['errors']} operations failed")
         return (wait_until_idle(self.system) - before) / workload.operations * 1e6
 

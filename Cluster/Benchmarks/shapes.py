@@ -16,6 +16,8 @@ from shape_list import FILLS, SCHEMA, SHAPES, Shape
 
 # A shape above this ratio is timed in further pairs.
 REPEATED_ABOVE = 0.4
+# Our CPU and Cassandra's, in µs.
+Pairs = list[tuple[float, float]]
 
 
 def write_script(directory: Path, shape: Shape) -> Workload:
@@ -33,17 +35,26 @@ def write_script(directory: Path, shape: Shape) -> Workload:
     return Workload(shape.name, str(file), "run", shape.operations, 1 / shape.limit)
 
 
-def compare(bench: Bench, ours: Server, theirs: Server, shape: Shape) -> Bar:
+def compare(bench: Bench, ours: Server, theirs: Server, shape: Shape) -> Pairs:
     load = write_script(bench.directory, shape)
     bench.warm([theirs], [load])
     ours.cpu_us(load)
     pairs = [(ours.cpu_us(load), theirs.cpu_us(load))]
     if pairs[0][0] > REPEATED_ABOVE * pairs[0][1]:
         pairs += [(ours.cpu_us(load), theirs.cpu_us(load)) for _ in range(bench.pairs - 1)]
-    own, peers = (statistics.median(side) for side in zip(*pairs, strict=True))
-    name = f"{shape.name} ({own:,.1f} against {peers:,.1f} µs)"
-    print(name, flush=True)
-    return Bar(name, statistics.median(a / b for a, b in pairs), shape.limit)
+    print(f"{shape.name}, µs: " + ", ".join(f"{a:,.1f} against {b:,.1f}" for a, b in pairs), flush=True)
+    return pairs
+
+
+def compare_all(bench: Bench, ours: Server, shapes: list[Shape], flushes: bool) -> dict[str, Pairs]:
+    with bench.cassandra("shapes") as (peer, theirs):
+        for server in (ours, theirs):
+            server.latte.create(write_script(bench.directory, FILLS[0]).script, 1)
+            for fill in FILLS:
+                server.cpu_us(write_script(bench.directory, fill))
+        if flushes:
+            peer._peer("nodetool", 1, "flush")
+        return {shape.name: compare(bench, ours, theirs, shape) for shape in shapes}
 
 
 def main() -> int:
@@ -59,14 +70,9 @@ def main() -> int:
 
     def measure(directory: Path) -> list[Bar]:
         bench = Bench(directory, arguments.peers, arguments.pairs)
-        with bench.periodic("shapes") as ours, bench.cassandra("shapes") as (peer, theirs):
-            for server in (ours, theirs):
-                server.latte.create(write_script(directory, FILLS[0]).script, 1)
-                for fill in FILLS:
-                    server.cpu_us(write_script(directory, fill))
-            if arguments.flush:
-                peer._peer("nodetool", 1, "flush")
-            bars = [compare(bench, ours, theirs, shape) for shape in shapes]
+        with bench.periodic("shapes") as ours:
+            rounds = compare_all(bench, ours, shapes, arguments.flush)
+        bars = [Bar(one.name, statistics.median(a / b for a, b in rounds[one.name]), one.limit) for one in shapes]
         return sorted(bars, key=lambda bar: -bar.found)
 
     return run_benchmark(measure)
