@@ -93,9 +93,10 @@ class Machine:
         self.secret_file = directory / "token-secret"
         cluster_secret = directory / "cluster-secret"
         seeds = ", ".join(f"{PREFIX}.{seed}" for seed in network.machines[:3])
+        billing = "" if "billing:" in configuration else "billing: {free: true}\n"
         (self.directory / "marquee.yaml").write_text(
             f"cluster_name: machines\ndata_directory: data\nseeds: [{seeds}]\nlisten: {{address: {self.address}}}\n"
-            "allow_unauthenticated_cql: true\nbilling: {free: true}\n"
+            f"allow_unauthenticated_cql: true\n{billing}"
             f"token_secret_file: {self.secret_file}\ncluster_secret_file: {cluster_secret}\n{configuration}")
 
     def start(self):
