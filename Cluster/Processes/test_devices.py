@@ -204,6 +204,7 @@ def plays_as_an_iphone(device, account):
     assert ".m3u8" in device.run(video("video.src"))
     device.click("button", "Full screen")
     tell("webkitplaybacktargetavailabilitychanged", {"availability": "available"})
+    device.click("button", "More")
     device.click("button", "AirPlay")
     assert device.run("calls") == ["webkitEnterFullscreen", "webkitShowPlaybackTargetPicker"]
     device.run(video("(video.webkitCurrentPlaybackTargetIsWireless = true)"))
@@ -217,5 +218,6 @@ def casts_as_an_android_phone(device, account):
     plays(device)
     assert device.run(video("video.src")).startswith("blob:")
     device.run("RemotePlayback.prototype.prompt = async () => window.prompted = !element.disableRemotePlayback")
+    device.click("button", "More")
     hands_over(device, account, lambda: device.click("button", "Play on another device"))
     device.until("window.prompted")
