@@ -187,8 +187,10 @@ if (named() == "hls.js") {
   player.once(Hls.Events.FRAG_BUFFERED, () => player.loadLevel = -1)
 }
 if (named() == "shaka") {
-  const hold = maxWidth => player.configure({abr: {enabled: true, switchInterval: 0, restrictions: {maxWidth}}})
-  player.addEventListener("segmentappended", ({contentType}) => contentType == "video" && next(hold, () => hold(9999)))
+  const allow = (minWidth, maxWidth) =>
+    player.configure({abr: {enabled: true, switchInterval: 0, restrictions: {minWidth, maxWidth}}})
+  player.addEventListener("segmentappended", ({contentType}) =>
+    contentType == "video" && next(width => allow(width, width), () => allow(0, 9999)))
 }
 if (named() == "dash.js") {
   player.updateSettings({streaming: {buffer: {fastSwitchEnabled: false}}})
