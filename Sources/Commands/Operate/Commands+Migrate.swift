@@ -110,9 +110,11 @@ private struct MigrateCommand {
         }, tell: line.show)
       return try await migration.run()
     }
+    // The first run is beside the source's writers, whose counters may never stand still.
+    let hasSucceeded = result.isEqual || result.isCopied && !options.isOnlyCompared
     return CommandResult(
       MigrationText.json(result, isOnlyCompared: options.isOnlyCompared),
-      MigrationText.summary(result, isOnlyCompared: options.isOnlyCompared), status: result.isEqual ? 0 : 1)
+      MigrationText.summary(result, isOnlyCompared: options.isOnlyCompared), status: hasSucceeded ? 0 : 1)
   }
 }
 
