@@ -44,10 +44,7 @@ struct ConversionAnalyser {
     guard plan.outputs.allSatisfy({ plan.isAligned($0.model.track) }) else {
       throw MediaFailure(.conversion, "its renditions have different segments; encode it again from its master")
     }
-    if encryption != nil {
-      try await KeyCheck(attempt: attempt, encryption: encryption).check(
-        [plan.source] + current.title.audios.prefix(1).map { $0 })
-    }
+    if encryption != nil { try await KeyCheck(attempt: attempt, encryption: encryption).check(current.title) }
     var parts: [PublishedFile] = []
     for (number, segments) in plan.chunks(seconds: recipe.chunkSeconds).enumerated() {
       var part = try await reader.copy(segments: segments, of: plan.source, to: "part")

@@ -46,9 +46,7 @@ final class RekeyRunner {
     var title = current.title
     let all: [any PublishedTrack] = title.videos + title.audios
     let missing = all.filter { tracks[$0.name] == nil }
-    // A title's H.264 comes first.
-    let samples = KeyTier.allCases.compactMap { tier in missing.first { $0.keyTier == tier } }
-    try await KeyCheck(attempt: attempt, encryption: old).check(samples)
+    if !missing.isEmpty { try await KeyCheck(attempt: attempt, encryption: old).check(title) }
     for (number, track) in missing.enumerated() where tracks[track.name] == nil {
       let name = try await reader.clearCopy(of: track, old)
       let clear = try await TrackWriter(attempt: attempt).repack(name) { try $0.packed(asDecrypted: track.track) }

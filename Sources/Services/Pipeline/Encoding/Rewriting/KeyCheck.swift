@@ -8,8 +8,9 @@ struct KeyCheck {
   let attempt: Attempt
   let encryption: TitleEncryption?
 
-  /// The HEVC decoder often accepts noise. Those of H.264 and AAC do not.
-  func check(_ samples: [any PublishedTrack]) async throws {
+  /// Decodes every rendition, since each tier has its own key, and the HEVC decoder may accept a short run of noise.
+  func check(_ title: PublishedTitle) async throws {
+    let samples: [any PublishedTrack] = title.videos + title.audios.prefix(1).map { $0 }
     let commands = SegmentCommands(attempt.tools, directory: try attempt.absolute(attempt.directory))
     for sample in samples {
       // cbcs leaves very small frames clear.
