@@ -5,7 +5,8 @@ import {ask} from "../frame/api.js"
 import {openedCard, placeOf} from "../frame/origins.js"
 import {session} from "../frame/session.js"
 
-const VISIT_MILLISECONDS = 300_000
+/** Shorter than an access token lasts, or the report would cost most films a refresh. */
+const VISIT_MILLISECONDS = 240_000
 /** The API's limit. */
 const MAX_CARDS = 200
 const VISIBLE_SHARE = 0.5
