@@ -111,11 +111,15 @@ private struct MigrateCommand {
       return try await migration.run()
     }
     // The first run is beside the source's writers, whose counters may never stand still.
-    let hasSucceeded = result.isEqual || result.isCopied && !options.isOnlyCompared
+    let hasSucceeded = result.isEqual || result.needsAnotherRun(isOnlyCompared: options.isOnlyCompared)
     return CommandResult(
       MigrationText.json(result, isOnlyCompared: options.isOnlyCompared),
       MigrationText.summary(result, isOnlyCompared: options.isOnlyCompared), status: hasSucceeded ? 0 : 1)
   }
+}
+
+extension MigrationResult {
+  fileprivate func needsAnotherRun(isOnlyCompared: Bool) -> Bool { isCopied && !isOnlyCompared }
 }
 
 enum MigrationText {
@@ -126,7 +130,7 @@ enum MigrationText {
         "newer_rows": .count(table.newerRows), "differing_token_ranges": .strings(table.differing),
       ])
     }
-    let needsAnotherRun = result.isCopied && !isOnlyCompared
+    let needsAnotherRun = result.needsAnotherRun(isOnlyCompared: isOnlyCompared)
     return .object([
       "tables": .array(tables), "notes": .strings(result.notes), "needs_another_run": .bool(needsAnotherRun),
       "is_equal": .bool(result.isEqual && !needsAnotherRun),
@@ -143,7 +147,7 @@ enum MigrationText {
       for range in table.differing { text += "  differs in tokens \(range)\n" }
     }
     for note in result.notes { text += "note: \(note)\n" }
-    if result.isCopied, !isOnlyCompared {
+    if result.needsAnotherRun(isOnlyCompared: isOnlyCompared) {
       return text + "copied; stop writes to the source, then run this again to copy what has changed since\n"
     }
     guard result.isEqual else { return text + "the sides differ: stop writes to the source and run this again\n" }
