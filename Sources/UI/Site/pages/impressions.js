@@ -5,7 +5,7 @@ import {ask} from "../frame/api.js"
 import {openedCard, placeOf} from "../frame/origins.js"
 import {session} from "../frame/session.js"
 
-/** Shorter than an access token lasts, or the report would cost most films a refresh. */
+/** Shorter than an access token lasts, so that the report of a visit just after a sign-in needs no refresh. */
 const VISIT_MILLISECONDS = 240_000
 /** The API's limit. */
 const MAX_CARDS = 200
