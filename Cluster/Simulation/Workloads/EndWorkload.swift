@@ -8,7 +8,8 @@ import World
 final class EndWorkload: Workload {
   static let name = "ends"
   static let oneRunIn = 12
-  private static let account = Account(10_001)
+  /// The households of `streams`, which may share a run, have the numbers from 10,000.
+  private static let account = Account(20_000)
   private static let titles = (0..<8).map { "title-\($0)" }
   /// Each costs as much as a password's check does.
   private static let maxSignIns = 3
