@@ -118,6 +118,8 @@ public struct WriteCore: Core {
     var waiting: [Waiting] = []
     /// Hints that are to be kept and may count (ANY).
     var hints = 0
+    /// The client has been told that it failed, so a later hint does not revive it.
+    var hasFailed = false
 
     /// It may have served an earlier write, whose memory it then reuses.
     mutating func begin(_ requirement: Requirement, _ nextRequirement: Requirement?, _ replicas: [ReplicaState]) {
@@ -127,6 +129,7 @@ public struct WriteCore: Core {
       if !failed.isEmpty { failed = [] }
       precondition(waiting.isEmpty, "an earlier write still waits for \(waiting)")
       hints = 0
+      hasFailed = false
       for replica in replicas where replica.isAlive {
         waiting.append(
           Waiting(
@@ -137,7 +140,7 @@ public struct WriteCore: Core {
     }
 
     var isDone: Bool { now.isDone && next?.isDone ?? true }
-    var isLost: Bool { now.isLost(hints: hints) || next?.isLost(hints: hints) ?? false }
+    var isLost: Bool { hasFailed || now.isLost(hints: hints) || next?.isLost(hints: hints) ?? false }
 
     /// - Returns: false if nothing is awaited of the replica.
     mutating func answered(by hostID: UUID, _ outcome: Result<Acknowledgement, PeerFailure>) -> Bool {
@@ -198,6 +201,7 @@ public struct WriteCore: Core {
         directives.append(.finish(request: request, nil))
       } else if let lost = parts.indices.first(where: { parts[$0].isLost }) {
         isAnswered = true
+        parts[lost].hasFailed = true
         directives.append(.finish(request: request, parts[lost].failure(consistency, kind)))
       }
       return isOver

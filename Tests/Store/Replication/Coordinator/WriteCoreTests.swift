@@ -120,6 +120,24 @@ import Testing
     #expect(directives.last == .forget(request: 1))
   }
 
+  @Test func aHintDoesNotReviveAWriteThatHasFailed() {
+    var core = WriteCore(timeout: .seconds(2))
+    var leaving = ReplicaState(hostID: a, isAlive: false)
+    leaving.isNext = false
+    var joining = ReplicaState(hostID: b, isAlive: true)
+    joining.isNow = false
+    var directives: [WriteCore.Directive] = []
+    core.start(
+      1, parts: [[leaving, joining]], requirement: Requirement(total: 1), next: Requirement(total: 1),
+      consistency: .any, kind: .simple, now: start, into: &directives)
+    core.hinted(1, part: 0, isKept: false, into: &directives)
+    #expect(directives.last == .finish(request: 1, .writeTimeout(.any, received: 0, required: 1, .simple)))
+    #expect(reply(&core, b, .failure(.unreachable)) == [.hint(request: 1, part: 0, for: b)])
+    directives = []
+    core.hinted(1, part: 0, isKept: true, into: &directives)
+    #expect(directives == [.forget(request: 1)])
+  }
+
   @Test func anyWithoutAReplicaAndWithoutAHintIsATimeout() {
     var core = WriteCore(timeout: .seconds(2))
     _ = begin(&core, dead: a, b, c, level: .any)
