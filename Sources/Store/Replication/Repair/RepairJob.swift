@@ -35,8 +35,8 @@ public final class RepairJob {
   var isRunning = false
   /// Why the item that is being repaired in parts is not repaired completely.
   var itemFailure: String?
-  /// False once a range was not compared among a majority of its replicas.
-  var hasReachedMajorities = true
+  /// The ranges that were not compared among a majority of their replicas.
+  private(set) var uncompared: [Item] = []
   /// The time that its rounds have taken.
   var workTime = Duration.zero
   /// Token ranges of all its tables.
@@ -55,6 +55,12 @@ public final class RepairJob {
 
   public var isDone: Bool { items.isEmpty && !isRunning && openCommits == 0 }
   public var rangesRepaired: Int { max(0, rangesDone - failures.reduce(0) { $0 + $1.ranges }) }
+
+  /// For the rest of the item under way. Its later parts add nothing.
+  func noteUncompared() {
+    let isKnown = uncompared.last?.table == items.last?.table && uncompared.last?.range.last == items.last?.range.last
+    if !isKnown { uncompared += items.suffix(1) }
+  }
 
   func fail(_ table: String, _ why: String) {
     if let index = failures.firstIndex(where: { $0.table == table && $0.why == why }) {

@@ -71,7 +71,7 @@ final class RepairQueue {
     if let obstacle = obstacle(replicas: part.replicas) {
       job.itemFailure = obstacle
       mode = .partial
-      if live.count < Consistency.majority(of: part.replicas.count) { job.hasReachedMajorities = false }
+      if live.count < Consistency.majority(of: part.replicas.count) { job.noteUncompared() }
       switch job.cause {
       case .schedule, .deadData: return false
       case .operatorRequest, .missedWrites: if live.count < 2 { return false }
@@ -117,7 +117,7 @@ final class RepairQueue {
     switch outcome {
     case .failure(let failure):
       job.itemFailure = note(failure, table: table)
-      job.hasReachedMajorities = false
+      job.noteUncompared()
       finishItem(of: job, table: table)
     case .success(let success):
       if driver.round.mode == .complete { commit(success, by: driver, of: job) }

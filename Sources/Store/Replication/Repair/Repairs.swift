@@ -37,6 +37,8 @@ public final class Repairs {
   private var scheduled = Slot()
   /// `MissedWrites.generation` when the job of `catchUp` began.
   private var catchUpGeneration: UInt64 = 0
+  /// What its last retry has left. A retry sets no marks that would tell.
+  private var catchUpRest: [RepairJob.Item] = []
   /// This node's parts of the ring by keyspace, so that a survey does not walk the whole ring for each table.
   private var ownRing: [String: (map: ReplicaMap, parts: [(range: TokenRange, replicas: [UUID])])] = [:]
   private var nextSurvey = Instant(nanoseconds: .min)
@@ -137,13 +139,7 @@ public final class Repairs {
       try? context.store.changeMarks(of: table.incarnation) { $0.sinceSeconds = context.nowSeconds }
     }
     oldestRepairSeconds = tables.compactMap(oldestRepairSeconds).min()
-    guard missedWrites.needsRepair else { return }
-    let isCovered = tables.allSatisfy { table in
-      let marks = context.store.marks(of: table.incarnation)
-      let pieces = ownParts(of: table).flatMap { marks.pieces(within: $0.range) }
-      return pieces.allSatisfy { missedWrites.isCovered(byRepairAt: $0.mark.repairedSeconds) }
-    }
-    if isCovered { missedWrites.repaired(generation: missedWrites.generation) }
+    if missedWrites.needsRepair, uncovered().isEmpty { missedWrites.repaired(generation: missedWrites.generation) }
   }
 
   /// Whether a slot's last job has ended and its pause is over. The pause grows with failures, and with the time that
@@ -168,21 +164,21 @@ public final class Repairs {
   }
 
   private func repairMissedWrites() {
-    if let job = catchUp.job, job.isDone, job.hasReachedMajorities {
+    if let job = catchUp.job, case .missedWrites(isRetry: true) = job.cause { catchUpRest = job.uncompared }
+    if let job = catchUp.job, job.isDone, job.uncompared.isEmpty {
       context.log.info("repaired the writes that this node had missed", ["rows": "\(job.totals.rowsDiffering)"])
       missedWrites.repaired(generation: catchUpGeneration)
     }
     guard isFree(&catchUp), missedWrites.needsRepair, !context.store.quarantine.gaps.hasRecords else { return }
+    if catchUpGeneration != missedWrites.generation { catchUpRest = [] }
     catchUpGeneration = missedWrites.generation
     sometimes("repair after lost hints")
-    let items = context.tables.flatMap { table in
-      let marks = context.store.marks(of: table.incarnation)
-      // What an earlier attempt or another node has repaired since need not be compared again.
-      return ownParts(of: table).flatMap { part in
-        Self.ranges(of: marks.pieces(within: part.range)) { !missedWrites.isCovered(byRepairAt: $0.repairedSeconds) }
-      }.map { RepairJob.Item(table: table.id, range: $0) }
-    }
-    catchUp.job = start(.missedWrites(isRetry: catchUp.failedJobs > 0), items)
+    catchUp.job = start(.missedWrites(isRetry: catchUp.failedJobs > 0), catchUpRest.isEmpty ? uncovered() : catchUpRest)
+  }
+
+  /// The ranges that may lack writes. What an earlier attempt or another node has repaired since is left out.
+  private func uncovered() -> [RepairJob.Item] {
+    ownItems(onlyLed: false) { mark, _ in !missedWrites.isCovered(byRepairAt: mark.repairedSeconds) }
   }
 
   private func wish(incarnation: UInt32, _ range: TokenRange) {
@@ -216,22 +212,18 @@ public final class Repairs {
   private func repairOnSchedule() {
     let dueBefore = context.nowSeconds - context.configuration.intervalSeconds * 3 / 4
     guard oldestRepairSeconds ?? .max <= dueBefore else { return }
-    let items = context.tables.flatMap { table in
-      let marks = context.store.marks(of: table.incarnation)
-      let led = ownParts(of: table).filter { $0.replicas.first == context.localHostID }
-      return led.flatMap { part in
-        Self.ranges(of: marks.pieces(within: part.range)) { repairedSeconds($0, marks) <= dueBefore }
-      }.map { RepairJob.Item(table: table.id, range: $0) }
-    }
-    scheduled.job = start(.schedule, items)
+    scheduled.job = start(.schedule, ownItems(onlyLed: true) { repairedSeconds($0, $1) <= dueBefore })
   }
 
-  /// From the first piece that is wanted to the last, as one range; none if no piece is.
-  private static func ranges(
-    of pieces: [(range: TokenRange, mark: RepairMark)], where isWanted: (RepairMark) -> Bool
-  ) -> [TokenRange] {
-    let wanted = pieces.filter { isWanted($0.mark) }
-    guard let first = wanted.first, let last = wanted.last else { return [] }
-    return [TokenRange(first: first.range.first, last: last.range.last)]
+  /// Each of this node's ranges, or of those it is the first replica of, from its first wanted piece to its last.
+  private func ownItems(onlyLed: Bool, where isWanted: (RepairMark, RepairMarks) -> Bool) -> [RepairJob.Item] {
+    context.tables.flatMap { table -> [RepairJob.Item] in
+      let marks = context.store.marks(of: table.incarnation)
+      return ownParts(of: table).filter { !onlyLed || $0.replicas.first == context.localHostID }.compactMap { part in
+        let wanted = marks.pieces(within: part.range).filter { isWanted($0.mark, marks) }
+        guard let first = wanted.first, let last = wanted.last else { return nil }
+        return RepairJob.Item(table: table.id, range: TokenRange(first: first.range.first, last: last.range.last))
+      }
+    }
   }
 }
