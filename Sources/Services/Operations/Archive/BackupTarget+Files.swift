@@ -33,7 +33,13 @@ extension BackupTarget {
   /// - Returns: false if the target lacks the file.
   public func get(file name: String, _ take: ([UInt8]) async throws -> Void) async throws -> Bool {
     guard let chunks = try await findChunks(ofFile: name) else { return false }
-    try await getEach(chunks.map(Self.key(ofChunk:))) { try await take($1.get()) }
+    do {
+      try await getEach(chunks.map(Self.key(ofChunk:))) { try await take($1.get()) }
+    } catch let failure as BackupFailure where failure.isDamage {
+      throw BackupFailure(
+        "\(failure): put it back, or delete \(address)/\(Self.key(ofFile: name)) to go on without that media file",
+        isDamage: true)
+    }
     return true
   }
 

@@ -15,7 +15,7 @@ public final class Verification {
   public private(set) var bases: [BaseName] = []
   /// The first of them, in words.
   public private(set) var problems: [String] = []
-  /// The base backups whose rows cannot all be restored.
+  /// The base backups whose rows or media cannot all be restored.
   public private(set) var damagedBases: [BaseName] = []
   private let target: BackupTarget
   private let rehearse: (ClusterMetadata) async throws -> Void
@@ -45,12 +45,27 @@ public final class Verification {
       _ = try await attempt { try await follow(base, to: next?.seconds) }
     }
     try await read(try await target.publications(around: oldest).later) { files.formUnion(try Self.names(in: $1)) }
-    try await read(files.sorted().map(BackupTarget.key(ofFile:))) {
-      otherKeys.formUnion(try Self.names(in: $1).map(BackupTarget.key(ofChunk:)))
-    }
+    let lists = files.sorted().map(BackupTarget.key(ofFile:))
+    var chunksOfList: [String: [String]] = [:]
+    try await read(lists) { chunksOfList[lists[$0]] = try Self.names(in: $1).map(BackupTarget.key(ofChunk:)) }
+    otherKeys.formUnion(chunksOfList.values.joined())
     try await target.eachLogObject(since: oldest.seconds) { if $0.oldestSeconds != nil { otherKeys.insert($0.key) } }
     let rings = try await target.store.list("rings").filter { Int64(seconds: $0.prefix(10)) != nil }
     try await read(otherKeys.subtracting(seen).sorted() + rings.map { "rings/\($0)" }) { _, _ in }
+    try await noteDamagedFiles(lists.filter { chunksOfList[$0]?.contains(where: damaged.contains) ?? true })
+  }
+
+  /// A backup takes a file's list for the file, so it copies the file again only once the list is gone.
+  private func noteDamagedFiles(_ lists: [String]) async throws {
+    guard !lists.isEmpty else { return }
+    for list in lists where damaged.insert(list).inserted {
+      report("\(target.address)/\(list) lists a missing or altered object, and counts as altered")
+    }
+    for base in bases where !damagedBases.contains(base) {
+      let files = try await target.manifest(of: base).files
+      if files.contains(where: { damaged.contains(BackupTarget.key(ofFile: $0)) }) { damagedBases.append(base) }
+    }
+    damagedBases = bases.filter(damagedBases.contains)
   }
 
   /// - Parameter seconds: the newest that the log reaches if it is nil, or out of reach.

@@ -229,6 +229,46 @@ import World
     #expect(verification.problems.count == 1 && verification.damagedBases.count == 1)
   }
 
+  @Test func aMediaFileThatLacksALaterChunkIsNamedAndCanBeCopiedAgain() throws {
+    let film = [UInt8](repeating: 1, count: 8 << 20) + [2]
+    func copy() throws {
+      try loop.run {
+        guard try await !target.hasReadable(file: "long.mp4") else { return }
+        let file = try await loop.disk.open("long", .create)
+        try await file.append(film)
+        try await target.put(file: "long.mp4", from: file) { _ in }
+        try await loop.disk.remove("long")
+      }
+    }
+    func verify() throws -> Verification {
+      let verification = Verification(target, rehearse: { _ in }, didRead: { _, _, _ in })
+      try loop.run { try await verification.run() }
+      return verification
+    }
+    try backUp(at: 10_000, chunks: [1], file: "short.mp4")
+    try copy()
+    let lock = try lock(.shared, host: 1)
+    try loop.run {
+      var manifest = Manifest()
+      manifest.files = ["long.mp4"]
+      try await target.commit(manifest, as: BaseName(seconds: 20_000, beganSeconds: 20_000, random: [1]), under: lock)
+      try await target.store.remove(BackupTarget.key(ofChunk: try await target.chunks(ofFile: "long.mp4")[1]))
+    }
+
+    let list = BackupTarget.key(ofFile: "long.mp4")
+    let damaged = try verify()
+    #expect(damaged.problems.contains { $0.contains(list) })
+    #expect(damaged.damagedBases.map(\.seconds) == [20_000])
+    let failure = #expect(throws: BackupFailure.self) {
+      try loop.run { try await target.get(file: "long.mp4") { _ in } }
+    }
+    #expect(failure?.description.contains(list) == true)
+
+    try loop.run { try await target.store.remove(list) }
+    try copy()
+    #expect(try verify().problems.isEmpty)
+  }
+
   @Test func nothingIsPrunedWhileAManifestIsDamaged() throws {
     try backUp(at: 10_000, chunks: [1], file: "a.mp4")
     try backUp(at: 20_000, chunks: [2], file: "b.mp4")
