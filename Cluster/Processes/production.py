@@ -84,10 +84,13 @@ def production(
         cluster.configure(settings or {})
         with network.inside():
             prepare()
+        proxies = Proxies(cluster, SITE, MEDIA, PUBLIC_ADDRESS, PROXY)
+        # Nodes probe an edge only if the system trusts its certificate. The network has made mounts private.
+        subprocess.run(["mount", "--bind", proxies.certificate, "/etc/ssl/certs/ca-certificates.crt"], check=True)
         try:
             cluster.start(*cluster.nodes)
             cluster.marquee("schema", "apply")
-            yield Bed(network, cluster, Proxies(cluster, SITE, MEDIA, PUBLIC_ADDRESS, PROXY))
+            yield Bed(network, cluster, proxies)
         except Exception:
             for log in sorted([*cluster.directory.glob("*.log"), *cluster.directory.glob("proxy/*.log")]):
                 print(f"-- {log.name}", *log.read_text().splitlines()[-8:], sep="\n")
