@@ -164,7 +164,8 @@ final class Assembly {
     }
     if host.settings[PlaybackSettings.self].outageGraceSeconds > 0 {
       host.rememberForOutages(
-        AccountStore.tables + StreamLeases.tables + ProfileTable.tables + [UserTable.table, LicenceTable.table])
+        AccountStore.tables + StreamLeases.tables + ProfileTable.tables
+          + [UserTable.table, AccountDetails.table, LicenceTable.table])
     }
   }
 
