@@ -48,7 +48,8 @@ def test_bad_targets_and_requests_are_refused(directory):
         refused("is not a folder", "create", "--to", key)
         refused("check the name", "list", "--from", directory / "none")
         refused("s3_credentials_file", "create", "--to", "s3://bucket")
-        refused("s3://BUCKET/FOLDER", "create", "--to", "https://example.org/bucket")
+        for mistyped in ("https://example.org/bucket", "s3:/bucket", "s3//bucket", "~/backups"):
+            refused("s3://BUCKET/FOLDER", "create", "--to", mistyped)
         refused("Name a target", "create")
 
         assert backups.run(cluster, "prune", "--from", target, "--keep", "0s")["removed_backups"] == []

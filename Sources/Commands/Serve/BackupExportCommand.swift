@@ -111,7 +111,7 @@ public enum BackupExportCommand {
     guard !settings.target.isEmpty else {
       throw UsageFailure(message: "name the backups with --from TARGET, or with a --config that has backup.target")
     }
-    if !settings.target.contains("://") { settings.target = Command.absoluteFolder(settings.target) }
+    settings.target = Command.absoluteTarget(settings.target)
     return settings
   }
 

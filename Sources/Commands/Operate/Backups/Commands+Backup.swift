@@ -161,7 +161,7 @@ extension Command {
     if target?.isEmpty == true {
       throw UsageFailure(message: "the target is empty: name a folder or s3://BUCKET/FOLDER")
     }
-    request.target = target.map { $0.contains("://") ? $0 : absoluteFolder($0) }
+    request.target = target.map(absoluteTarget)
     if arguments.has(rate.name) {
       request.rateMebibytes = try arguments.integer(rate.name, in: 1...100_000, default: 1)
     }
@@ -169,6 +169,12 @@ extension Command {
     guard let result = job.result else { throw CommandFailure(job.failure ?? "the node returned no result") }
     return CommandResult(
       result.json, BackupText(request: request, result: result).text, status: result.problems.isEmpty ? 0 : 1)
+  }
+
+  /// A mistyped bucket, or a "~" that no shell has expanded, stays as it is and is then refused.
+  public static func absoluteTarget(_ text: String) -> String {
+    text.contains("://") || ["s3:", "s3//", "~"].contains(where: text.lowercased().hasPrefix)
+      ? text : absoluteFolder(text)
   }
 
   /// An absolute path without "..".
