@@ -69,7 +69,9 @@ struct Marquee {
     }
     if let answer = words.first.flatMap(NodetoolEquivalents.answer) { return answer }
     let near = Command.all.map(\.name).min { distance($0, given) < distance($1, given) }
-    let hint = near.map { distance($0, given) <= 2 ? " (did you mean \($0)?)" : "" } ?? ""
+    var meant = Command.all.filter { $0.words.dropFirst().first == words.first }.map(\.name)
+    if let near, distance(near, given) <= 2 { meant = [near] }
+    let hint = meant.isEmpty ? "" : " (did you mean \(meant.joined(separator: " or "))?)"
     return "unknown command \(words.first ?? "")\(hint); see `marquee help`"
   }
 

@@ -59,6 +59,7 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
   }
 
   static let unknown: [(words: String, message: String)] = [
+    ("adopt", "unknown command adopt (did you mean backup adopt?); see `marquee help`"),
     ("clutser up", "unknown command clutser (did you mean cluster up?); see `marquee help`"),
     ("credentials drop x", "unknown command credentials drop; choose one of: set, remove, list"),
     ("credentials --file x", "credentials requires a subcommand; choose one of: set, remove, list"),
