@@ -63,6 +63,7 @@ def count_frames(url):
     return len(re.findall(r"(?m)^0,", subprocess.check_output(command, text=True, timeout=120)))
 
 
+@pytest.mark.slow
 def test_fifty_viewers_cost_the_nodes_one_copy_and_bad_urls_are_refused(directory):
     with cluster_with_cdn(directory, 3) as (cluster, cdn), cdn.running():
         publish(cluster, [BUNNY], [("bunny", film(directory), {})])

@@ -37,6 +37,7 @@ def requests_of(log, load):
 
 
 @pytest.mark.peers
+@pytest.mark.slow
 def test_a_first_page_takes_few_requests_and_comes_compressed(directory):
     with running_cluster(directory, 1, ACCESS_LOG) as cluster, browser(flags=["--accept-lang=de"]) as visitor:
         log = cluster.directory / "node-1" / "data" / "access-log" / "access.jsonl"

@@ -148,6 +148,7 @@ def test_audio_spans_have_no_seams(directory):
             assert worst < 0.15 and sum(errors) < 0.1 * sum(levels)
 
 
+@pytest.mark.slow
 def test_an_audio_span_may_start_just_before_the_end_of_a_frame(directory):
     """With frames of 96 samples, every span does."""
     tone = ["-f", "lavfi", "-i", "sine=r=48000:d=31:samples_per_frame=96"]

@@ -52,6 +52,7 @@ add chain ip origin input {{ type filter hook input priority 0; }}
 add rule ip origin input ip daddr {PROXY} counter"""
 
 
+@pytest.mark.slow
 def test_any_node_takes_an_upload_and_serves_media(directory):
     with production(directory) as bed, bed.proxies.running("nginx"):
         with pytest.raises(OSError, match="unreachable"):

@@ -117,6 +117,7 @@ def shared_folder(directory, settings=""):
     return masters, f"encoding: {{source_folders: [{masters}], {settings}}}\n"
 
 
+@pytest.mark.slow
 def test_a_job_from_a_shared_folder_outlasts_the_node_that_took_it(directory):
     masters, configuration = shared_folder(directory, "chunk_s: 2")
     source = masters / "a film (1).mp4"
