@@ -193,6 +193,7 @@ def test_a_plan_has_so_many_streams(directory):
         print(f"        {ROUNDS} times {CLIENTS} devices for {STREAMS} streams: never more; {unknown} got no answer", flush=True)
 
 
+@pytest.mark.slow
 def test_devices_pins_and_downloads(directory):
     with harness.running_cluster(directory, 3) as cluster:
         load_schemas()

@@ -5,6 +5,7 @@ import json
 import subprocess
 from contextlib import contextmanager
 
+import pytest
 from cluster import ROOT, expect, wait_until
 from machines import running_machines
 from test_datacenter_cut import Clients
@@ -67,6 +68,7 @@ def cut_off_the_third(network, machines):
     wait_until(lambda: machines[0].sees(2) and machines[1].sees(2) and machines[2].sees(1), 30, "the third is alone")
 
 
+@pytest.mark.slow
 def test_two_of_three_datacenters_let_people_in_and_play(directory):
     with apart(directory) as (people, machines):
         def sign_in(machine):

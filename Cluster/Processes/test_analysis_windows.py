@@ -51,6 +51,7 @@ def compare(directory, names):
     return log
 
 
+@pytest.mark.slow
 def test_a_master_comes_out_the_same(directory):
     assert "in one run" not in compare(directory, ["prores.mov"])
 

@@ -11,6 +11,7 @@ from threading import Thread
 
 import backups
 import harness
+import pytest
 from cluster import ROOT
 from command_line import private_file
 from strict_load import make_table, session
@@ -68,6 +69,7 @@ def chunks(bucket, versions=""):
     return re.findall("<Key>(.*?)<", ask_minio(f"{bucket}?prefix=b%2Fdata{versions}").decode())
 
 
+@pytest.mark.slow
 def test_versioned_locked_and_archiving_buckets(directory):
     buckets = ("films", "locked")
     with minio(directory / "minio"), ThreadingHTTPServer(("127.0.0.1", 0), AmazonRules) as server:
@@ -119,6 +121,7 @@ class LookAlikeRules(AmazonRules):
         return super().answer(status, body, headers | {own: "17"})
 
 
+@pytest.mark.slow
 def test_a_prune_tells_what_r2_and_google_keep(directory):
     with minio(directory / "minio"), ThreadingHTTPServer(("127.0.0.1", 0), LookAlikeRules) as server:
         server.archived = set()

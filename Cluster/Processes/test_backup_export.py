@@ -186,6 +186,7 @@ def run_script(opened, script):
         opened.execute(statement)
 
 
+@pytest.mark.slow
 def test_an_export_equals_select_at_its_second(directory):
     target, key = directory / "target", private_file(directory / "key", "a" * 32)
     settings = f"backup: {{target: {target}, key_file: {key}}}\n"
@@ -245,6 +246,7 @@ def stopped_export(folder, *words):
     return process
 
 
+@pytest.mark.slow
 def test_erased_accounts_stay_out_of_an_export_that_is_killed_and_resumed(directory):
     target, folder = directory / "target", directory / "profiles"
     words = ("--from", target, "--table", "marquee.profiles", "--files", 200)

@@ -104,6 +104,7 @@ def test_any_second_can_be_restored_and_a_lost_cluster_loses_seconds(directory):
     print(f"{max(ticks.values()) - at:.1f} s of writes were lost")
 
 
+@pytest.mark.slow
 def test_the_last_keyspace_comes_back_and_a_gap_in_the_log_is_reported(directory):
     target = directory / "target"
     with harness.running_cluster(directory, 1, f"backup: {{target: {target}}}\n") as cluster, session() as opened:

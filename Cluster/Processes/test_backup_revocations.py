@@ -6,6 +6,7 @@ import time
 
 import backups
 import harness
+import pytest
 from cassandra.auth import PlainTextAuthProvider
 from cluster import wait_until
 from strict_load import session
@@ -26,6 +27,7 @@ def roles():
         return [row.role for row in opened.execute("LIST ROLES")]
 
 
+@pytest.mark.slow
 def test_revocations_stay_unless_undone_and_erasures_wait_for_the_adoption(directory):
     target, credentials = directory / "target", directory / "credentials"
     set_password(credentials, *ADMINISTRATOR)
@@ -96,6 +98,7 @@ def take_token_secret(cluster, directory):
     cluster.start(1)
 
 
+@pytest.mark.slow
 def test_a_one_off_backup_keeps_devices_signed_in_and_profiles_deleted(directory):
     target = directory / "target"
     history = "SELECT video_id FROM marquee.viewing_history"

@@ -5,6 +5,7 @@ import re
 
 import harness
 import pages
+import pytest
 from billing import CONFIGURATION, Customer
 from browser import browser
 from cluster import load_schemas
@@ -30,6 +31,7 @@ PRICES = {
 }
 
 
+@pytest.mark.slow
 def test_a_viewer_orders_and_leaves_and_support_steps_in(directory):
     mail = f"mail: {{url: 'file:{directory}', from: tv@example.org, site: '{pages.SITE}'}}\n"
     with harness.running_cluster(directory, 1, CONFIGURATION + mail) as cluster, browser() as device:

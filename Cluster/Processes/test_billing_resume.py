@@ -5,12 +5,14 @@ import shutil
 import time
 
 import harness
+import pytest
 import stateful_stripe
 from billing import Customer, audit_at_rest
 from cluster import address, cqlsh, load_schemas, wait_until
 from test_accounts import sign_up
 
 
+@pytest.mark.slow
 def test_a_renewal_that_the_ledger_lost_is_not_charged_again(directory):
     with (
         stateful_stripe.running(directory) as stripe,

@@ -159,6 +159,7 @@ def temporary_credentials(statements=None):
     return "[default]\n" + "".join(f"aws_{name} = {answer[element]}\n" for name, element in names.items())
 
 
+@pytest.mark.slow
 def test_minio_with_temporary_credentials(directory):
     credentials = private_file(directory / "credentials", "revoked:credentials\n")
     url = f"http://127.0.0.1:{SERVER[1]}/films"

@@ -28,6 +28,7 @@ def matrix(directory, protocol, compressions):
             run_driver(cluster, f"python_v{protocol}_{compression}", "--protocol", protocol, "--compression", compression, "--short")
 
 
+@pytest.mark.slow
 def test_cassandra_driver_at_protocol_3(directory):
     matrix(directory, 3, ["lz4", "snappy"])
 

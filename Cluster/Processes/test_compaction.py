@@ -54,6 +54,7 @@ def read(opened, table):
     return dict(iter(opened.execute(f"SELECT k, v FROM t.{table}")))
 
 
+@pytest.mark.slow
 def test_dead_data_leaves_the_disk_unasked(directory):
     with running_cluster(directory, 1, SMALL_MEMTABLE) as cluster, session() as opened:
         opened.execute(KEYSPACE % 1)

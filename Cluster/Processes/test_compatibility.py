@@ -5,6 +5,7 @@ import re
 
 import data_formats
 import harness
+import pytest
 import released_names
 from api_calls import operate
 from cluster import ROOT, cqlsh, wait_until
@@ -87,6 +88,7 @@ def test_a_backup_of_format_3_restores(directory):
         expect_playback(cluster)
 
 
+@pytest.mark.slow
 def test_the_recipe_of_format_1_still_encodes(directory):
     with harness.running_cluster(directory) as cluster:
         cqlsh(1, "-f", ROOT / "Cluster" / "schema" / "marquee.cql")

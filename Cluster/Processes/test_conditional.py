@@ -6,6 +6,7 @@ import threading
 
 import harness
 import increments
+import pytest
 import steady_inserts
 from cassandra.query import BatchStatement
 from cluster import ROOT, address, expect, wait_until
@@ -41,6 +42,7 @@ def test_a_batch_is_whole_wherever_its_condition_stands(directory):
             driver.shutdown()
 
 
+@pytest.mark.slow
 def test_many_clients_add_to_one_register(directory):
     with harness.running_cluster(directory, 3) as cluster:
         increments.make(address(1), SIMPLE)
@@ -71,6 +73,7 @@ def test_many_clients_add_to_one_register(directory):
         print(f"        while each node was killed: {result['applied']:,} applied, errors {result['errors']}", flush=True)
 
 
+@pytest.mark.slow
 def test_one_of_three_datacenters_is_cut_off(directory):
     with running_machines(directory, 3, lambda number: f"datacenter: dc{number}\n") as (network, machines):
         clients = Clients(network)

@@ -51,6 +51,7 @@ def expect_converted(old: PublishedTitle, new: PublishedTitle) -> list[bool]:
     return kept
 
 
+@pytest.mark.slow
 def test_a_title_of_level_4_is_listed_and_converted_once(directory: Path) -> None:
     with opened_with(directory, [EPISODE]) as cluster:
         old = PublishedTitle(cluster, EPISODE)

@@ -65,6 +65,7 @@ def node(directory):
     node.process.stderr.close()
 
 
+@pytest.mark.slow
 def test_the_installed_binary_names_the_faulting_function(node):
     version = json.loads(subprocess.check_output([node.binary, "version", "--json"]))
     faults = {"trap": [signal.SIGILL, signal.SIGTRAP], "null": [signal.SIGSEGV], "overflow": [signal.SIGSEGV]}

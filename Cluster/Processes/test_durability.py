@@ -11,6 +11,7 @@ import threading
 import time
 from contextlib import contextmanager
 
+import pytest
 from cassandra import ConsistencyLevel, WriteFailure
 from cassandra.query import BatchStatement, BatchType
 
@@ -171,6 +172,7 @@ def test_a_failed_sync_stops_the_node(directory):
                 expect(not lost, f"{name}: {len(lost)} of {len(acknowledged)} acknowledged rows are lost")
 
 
+@pytest.mark.slow
 def test_a_full_disk_is_a_write_failure_and_reads_go_on(directory):
     if os.geteuid() != 0:
         raise Skipped("a small file system can only be mounted by root")
@@ -252,6 +254,7 @@ def test_hints_are_packed_and_bring_a_node_up_to_date(directory):
             expect(not missing, f"{len(missing)} of {count} rows never reached the node that was away")
 
 
+@pytest.mark.slow
 def test_batches_of_a_coordinator_that_dies_happen_or_do_not(directory):
     with running_cluster(directory, nodes=3, configuration=NO_AUTO_REPAIR) as nodes:
         nodes.wait_for_views([1, 2, 3], [1, 2, 3])

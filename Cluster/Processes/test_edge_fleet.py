@@ -2,11 +2,13 @@
 
 import json
 
+import pytest
 from cluster import address, load_schemas, wait_until
 from harness import running_cluster
 from scripted_edges import ScriptedEdges, is_steered_to
 
 
+@pytest.mark.slow
 def test_a_fleet_is_summarised_and_planned_by_region_while_a_node_dies(directory):
     with running_cluster(directory, 3) as cluster:
         load_schemas()

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urlsplit
 
 import fleet
+import pytest
 import viewers
 from certificates import Authority
 from cluster import address, request, wait_until
@@ -21,6 +22,7 @@ def get(url, **headers):
     return status, body
 
 
+@pytest.mark.slow
 def test_edges_fetch_once_heal_restart_warm_and_drop_a_taken_down_title(directory):
     # With three nodes and a title on one, most edges' first requests are redirected to its holder.
     with running_cluster(directory, 3) as cluster:

@@ -79,6 +79,7 @@ def mid_segment(start):
     return next(one for one in moments if all(is_inside(track["index"], one) for track in start["tracks"]))
 
 
+@pytest.mark.slow
 def test_a_start_takes_two_round_trips_a_seek_one_and_the_next_episode_none(directory):
     clip = directory / "clip.mp4"
     sources = ["-f", "lavfi", "-i", "testsrc2=s=256x144:r=24:d=10", "-f", "lavfi", "-i", "sine=d=10"]

@@ -42,6 +42,7 @@ def add_film():
     )
 
 
+@pytest.mark.slow
 def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
     with harness.running_cluster(directory, 3, CONFIGURATION) as cluster:
         load_schemas()
@@ -140,6 +141,7 @@ def resume_position(player, node):
     return manifest["bookmarks"]["resume_position_ms"]
 
 
+@pytest.mark.slow
 def test_other_nodes_forward_heartbeats_until_the_streams_node_hangs_or_dies(directory):
     def play(nodes):
         for node in nodes:

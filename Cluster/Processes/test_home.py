@@ -1,11 +1,13 @@
 """Home on real nodes: what one is told the others show, counts outlast a kill, and the last node goes on alone."""
 import json
 
+import pytest
 import viewers
 from cluster import TOOLS, address, expect, load_schemas, request, wait_until
 from harness import running_cluster
 
 
+@pytest.mark.slow
 def test_home_goes_on_while_nodes_die(directory):
     with running_cluster(directory, 3) as cluster:
         def marquee(*words):

@@ -30,6 +30,7 @@ def at_quorum(session, text):
     return session.execute(SimpleStatement(text, consistency_level=ConsistencyLevel.QUORUM), timeout=30)
 
 
+@pytest.mark.slow
 @pytest.mark.peers
 def test_a_cluster_survives_all_its_addresses_changing(directory):
     with production(directory, machines=3) as bed:

@@ -6,9 +6,11 @@ import threading
 import uuid
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
+import pytest
 from cluster import MARQUEE
 
 
+@pytest.mark.slow
 def test_job_wait_outlasts_a_node_that_sheds_load(directory):
     job = str(uuid.uuid1())
     refusals = [(503, {"type": "urn:marquee:problem:busy", "title": "The node is busy"})] * 25

@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import billing
+import pytest
 from certificates import Authority
 from cluster import address, wait_until
 from command_line import User, private_file, tls_sections
@@ -67,6 +68,7 @@ class Recorder(User):
         return document
 
 
+@pytest.mark.slow
 def test_every_command_prints_one_json_document(directory):
     user = Recorder(directory)
     offline(user, directory)

@@ -141,6 +141,7 @@ def test_every_route_gives_the_keys_of_the_plan(directory):
         assert "title published" in logs and not any(key.hex() in logs for key in keys.values())
 
 
+@pytest.mark.slow
 def test_a_licence_server_is_told_the_plan_and_the_download(directory):
     with (
         key_server.running(directory) as server,

@@ -41,6 +41,7 @@ def fetch(client):
         pass
 
 
+@pytest.mark.slow
 def test_one_connection_with_many_large_reads_harms_nobody(directory):
     with harness.running_cluster(directory, nodes=3) as nodes:
         cluster, session = steady_inserts.connect([address(1)], "QUORUM")

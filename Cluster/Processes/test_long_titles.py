@@ -61,6 +61,7 @@ def master_with_tracks(directory):
     return directory / "master.mov"
 
 
+@pytest.mark.slow
 def test_parallel_tasks_give_the_bytes_of_one_pass(directory):
     source = master_with_tracks(directory)
     with harness.running_cluster(directory, 2, with_long_and_short_chunks) as cluster:

@@ -63,6 +63,7 @@ def encode(cluster, source, **recipe):
     return Title(cluster, source, profile="fixed_ladder", **recipe)
 
 
+@pytest.mark.slow
 def test_mono_tracks_become_one_mix(directory):
     source = master(directory / "mono.mov", ["FL", "FC", "FR", "LFE", "BL", "BR", "DL", "DR"])
     with harness.running_cluster(directory, 1) as cluster:

@@ -78,6 +78,7 @@ def test_a_damaged_file_is_never_served_and_is_healed(directory):
         expect_whole([url])
 
 
+@pytest.mark.slow
 def test_a_long_file_is_checked_as_it_goes_out(directory):
     with harness.running_cluster(directory, 2) as cluster:
         load_schema()

@@ -4,6 +4,7 @@ import subprocess
 import time
 
 import harness
+import pytest
 import steady_inserts
 from cluster import address, cqlsh, expect, wait_until
 
@@ -121,6 +122,7 @@ def test_an_idle_node_costs_little(directory):
         expect(share <= MAX_IDLE_CPU_SHARE, f"{share * 100:.2f}% of a core")
 
 
+@pytest.mark.slow
 def test_a_full_disk_refuses_writes_and_goes_on_when_there_is_room(directory):
     if os.geteuid() != 0:
         raise harness.Skipped("a small file system can only be mounted by root")

@@ -94,6 +94,7 @@ def fill_catalogue(cluster, clip):
     operate(cluster, "storefront", "on", "--default-country", "GB")
 
 
+@pytest.mark.slow
 def test_a_generated_client_calls_every_operation_of_a_viewer(cluster, directory):
     fill_catalogue(cluster, directory / "film.mp4")
     api = Operations(generate_client(directory), ORIGIN)

@@ -55,6 +55,7 @@ def has_no_faults(*devices):
         expect(not device.run("seen.faults"), device.run("seen.faults"))
 
 
+@pytest.mark.slow
 def test_the_sign_in_page_makes_few_requests(directory):
     with harness.running_cluster(directory), browser() as device:
         load_schemas()

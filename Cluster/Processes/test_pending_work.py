@@ -152,6 +152,7 @@ def expect_snapshot(cluster, directory):
     assert counts()[1] == ALL_COUNTED[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [3, *slow(2, 4)])
 def test_the_work_left_in_a_directory_is_done_once(directory, number):
     with opened(directory, f"pending-{number}", AN_HOUR, encoding=ENCODING) as (cluster, expected):

@@ -127,6 +127,7 @@ def test_a_proxys_body_limit_is_named(directory):
         assert "client_max_body_size" in done.stderr
 
 
+@pytest.mark.slow
 def test_cloud_balancers_headers_give_the_country_and_the_rate_limit(directory):
     settings = {"listen.http_proxies": [PROXIES, GOOGLE_FRONT, "2400:cb00::/32"], "limits.http_requests_per_s": 20}
     with production(directory, settings, machines=1) as bed, bed.proxies.running("nginx"), bed.network.inside():
@@ -181,6 +182,7 @@ def test_the_proxy_protocol_names_the_client(directory):
         assert "no valid PROXY header" in bed.cluster.log(node)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("machines", "count"), [(1, 5), pytest.param(5, 50, marks=pytest.mark.slow)])
 def test_viewers_share_one_cached_copy_and_still_need_a_pass(directory, machines, count):
     settings = {"listen.media_url": MEDIA, "listen.drain_s": 0}

@@ -36,6 +36,7 @@ def test_the_ladder_replaces_the_quick_rendition_under_a_viewer(directory):
         wait_until(lambda: not any(uploads.iterdir()), 10, "the source is removed")
 
 
+@pytest.mark.slow
 def test_encode_says_when_the_title_is_playable(directory):
     clip = directory / "clip.mp4"
     ffmpeg(*flashes(2, rate="5"), "-preset", "ultrafast", clip)
@@ -46,6 +47,7 @@ def test_encode_says_when_the_title_is_playable(directory):
         expect(re.search("(?s)film is playable.*HLS .*published as film", said), said)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "tool", "cause"),
     [
@@ -68,6 +70,7 @@ def test_a_node_with_unfit_tools_takes_no_encode(directory, key, tool, cause):
         )
 
 
+@pytest.mark.slow
 def test_encryption_is_refused_without_a_packager(directory):
     with harness.running_cluster(directory, configuration="encoding: {packager: /nowhere/packager}\n") as cluster:
         load_schema()

@@ -34,6 +34,7 @@ def publish(cluster, films):
     operate(cluster, "import", file)
 
 
+@pytest.mark.slow
 def test_an_imported_history_makes_the_page_on_every_node_and_no_chart(directory):
     with harness.running_cluster(directory, 3) as cluster:
         publish(cluster, FILMS)

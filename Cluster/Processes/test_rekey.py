@@ -46,6 +46,7 @@ def status(url):
     return request("GET", url)[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scheme", ["cenc", pytest.param("cbcs", marks=pytest.mark.slow)])
 def test_old_streams_finish_unless_they_are_ended(directory, scheme):
     codecs = ["h264"] if scheme == "cenc" else ["h264", "hevc", "av1"]
@@ -81,6 +82,7 @@ def test_old_streams_finish_unless_they_are_ended(directory, scheme):
         assert packets(third, licence(third), directory) == frames
 
 
+@pytest.mark.slow
 def test_a_later_encode_keeps_the_new_keys_and_the_dubs(directory):
     clip = directory / "film.mp4"
     ffmpeg("-f", "lavfi", "-i", "testsrc2=s=320x180:r=5:d=1", clip)
@@ -111,6 +113,7 @@ def test_a_later_encode_keeps_the_new_keys_and_the_dubs(directory):
         assert licence(encode("cenc")).items() <= keys.items()
 
 
+@pytest.mark.slow
 def test_a_wrong_key_from_the_key_server_changes_nothing(directory):
     with key_server.running(directory) as server, harness.running_cluster(directory, 1, server.configuration) as one:
         load_schemas()

@@ -70,6 +70,7 @@ def wait_for_events(cluster: Cluster, minutes: int) -> None:
     wait_until(are_summed, 90, "the events are summed")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [1, pytest.param(3, marks=pytest.mark.slow)])
 def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: Path, nodes: int) -> None:
     with harness.running_cluster(directory, nodes, configuration=billing.CONFIGURATION) as cluster:

@@ -128,6 +128,7 @@ def test_a_dropped_columns_values_leave_the_disk(directory):
         ]
 
 
+@pytest.mark.slow
 def test_erasures_are_not_undone_by_an_indexed_copy_or_a_migration(directory):
     file = directory / "other/cluster/node-1/marquee.yaml"
     file.parent.mkdir(parents=True)

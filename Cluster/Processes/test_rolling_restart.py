@@ -80,6 +80,7 @@ def mixed_load(viewer, other):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "program", ["nginx", *(pytest.param(program, marks=pytest.mark.slow) for program in ("haproxy", "caddy"))]
 )

@@ -2,9 +2,11 @@
 
 import json
 
+import pytest
 from cluster import Cluster
 
 
+@pytest.mark.slow
 def test_nodes_that_restart_together_share_one_scan(directory):
     report = json.loads(Cluster(directory).run("sim", "scale", "--nodes", 8, "--viewers", 2, "--json").stdout)
     reads = {one["table"]: one["reads"] for one in report["restarting"]["range_reads"]}

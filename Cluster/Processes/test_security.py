@@ -376,6 +376,7 @@ def test_operators_answers_are_not_for_web_pages(directory):
         expect(status == 421 and b"listen.admin_names" in text, f"{status}, {text}")
 
 
+@pytest.mark.slow
 def test_players_come_under_tls(directory):
     """From signing up to the film's bytes, on two nodes; the certificate is renewed meanwhile."""
     clients = Authority(directory / "clients", "clients")

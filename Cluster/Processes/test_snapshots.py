@@ -8,6 +8,7 @@ import time
 from contextlib import contextmanager
 
 import backups
+import pytest
 from bulk_data import disk_bytes, write_rows
 from cassandra import ConsistencyLevel
 from cluster import address, load_schemas, wait_until
@@ -43,6 +44,7 @@ def without_ttls(found):
     return [(*row[:4], row[4] is not None) for row in found]
 
 
+@pytest.mark.slow
 def test_snapshots_restore_tables_and_forget_erased_accounts(directory):
     with running_cluster(directory, 3, CONFIGURATION) as cluster:
         load_schemas()

@@ -59,6 +59,7 @@ def stalling_relay(limit):
             server.shutdown()
 
 
+@pytest.mark.slow
 def test_the_same_command_resumes_an_upload(directory):
     source = short_clip(directory)
     os.truncate(source, 40 * MIB)
@@ -159,6 +160,7 @@ def test_only_unchanged_files_below_the_folder_are_encoded(directory):
         assert growing.exists()
 
 
+@pytest.mark.slow
 def test_the_cpu_limit_is_named_after_one_attempt(directory):
     masters, configuration = shared_folder(directory, "cpu_seconds: 1")
     ffmpeg("-f", "lavfi", "-i", "testsrc2=s=1920x1080:r=25:d=1", "-preset", "ultrafast", directory / "part.mp4")
@@ -202,6 +204,7 @@ def test_progressive_and_interlaced_video_is_not_taken_for_telecine(directory: P
         start_in_place(cluster, masters / "interlaced.mov").plays(120, 60000 / 1001)
 
 
+@pytest.mark.slow
 def test_nodes_and_edges_compress_playlists(directory):
     ffmpeg(*flashes(30, "64x36", "2"), directory / "long.mp4")
     with harness.running_cluster(directory) as cluster:

@@ -29,6 +29,7 @@ def offered(cluster, title, **device):
     return {one.get("hdr", "sdr") for one in tracks["video"]}, [one["format"] for one in tracks["audio"]], texts
 
 
+@pytest.mark.slow
 def test_a_device_gets_only_what_it_can_play(directory):
     sources.dolby_vision(directory / "video.mp4", "testsrc2=s=128x72:r=24:d=2", bar=8)
     tracks = ["-i", directory / "video.mp4", "-i", master(directory / "audio.mov", ["5.1"]), "-map", "0", "-map", "1:a"]

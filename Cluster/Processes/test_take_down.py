@@ -27,6 +27,7 @@ def take_down(desk, kind, words):
     heading_says(desk, "Taken down")
 
 
+@pytest.mark.slow
 def test_an_episode_is_taken_down_from_the_inbox_and_then_its_series(directory):
     with harness.running_cluster(directory) as cluster, browser() as desk:
         load_schemas()

@@ -8,6 +8,7 @@ from collections import Counter
 from decimal import Decimal
 
 import harness
+import pytest
 from billing import CONFIGURATION, Customer, audit_at_rest
 from cluster import address, load_schemas
 from test_accounts import PASSWORD, ask
@@ -15,6 +16,7 @@ from test_accounts import PASSWORD, ask
 UNITS = {"EUR": 100, "USD": 100, "JPY": 1, "KWD": 1000}
 
 
+@pytest.mark.slow
 def test_the_tax_report_equals_the_export(directory):
     with harness.running_cluster(directory, 1, CONFIGURATION) as cluster:
         operator = ["--node", address(1), "--secret-file", cluster.directory / "token-secret"]

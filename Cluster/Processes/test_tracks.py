@@ -65,6 +65,7 @@ def beep_offsets(playlist, *options):
     return [abs(float(time) - second) for second, time in enumerate(re.findall(r"silence_end: (\S+)", log)[:-1], 1)]
 
 
+@pytest.mark.slow
 def test_tracks_are_added_replaced_and_removed(directory):
     with harness.running_cluster(directory, 1) as cluster:
         load_schema()
@@ -102,6 +103,7 @@ def encode_command(cluster, source):
     return Title.of_job(cluster, "film", re.search(r"job (\S+); it", said)[1]), said
 
 
+@pytest.mark.slow
 def test_an_encode_keeps_removals_until_they_are_undone(directory):
     master = directory / "film.mkv"
     inputs = [*flashes(4, "64x36"), *beeps(4), "-i", subrip(directory / "cues.srt", "Hello")]
